@@ -2,18 +2,16 @@
 
 use ditto_evaluator::{Code, Diagnostic, Join};
 
+use crate::chain::inspect::WorkflowStatus;
+use crate::model::manifest::Manifest;
 use crate::model::units::counted;
-use crate::send::first_run::planned_status;
-use crate::send::plan::{Count, Inputs, Plan};
+use crate::send::plan::Count;
 
 impl Count {
-    /// `None` if the workflow has no `count`.
-    pub(crate) async fn read(inputs: Inputs<'_>, plan: &Plan) -> Option<Self> {
-        let Inputs { network, manifest, found, decoder, .. } = inputs;
-        let limit = manifest.count.filter(|count| *count > 0)?;
-        // `FirstRun::estimate` reports a failure of the same read.
-        let status = planned_status(network, plan, found, decoder).await.ok();
-        Some(Self { limit, executed: status.map(|status| status.counted()) })
+    /// `None` if the workflow has no `count`. `status` is that of the planned workflow, if it could be read.
+    pub(crate) fn of(manifest: &Manifest, status: Option<&WorkflowStatus>) -> Option<Self> {
+        let limit = manifest.limiting_count()?;
+        Some(Self { limit, executed: status.map(WorkflowStatus::counted) })
     }
 
     pub(crate) fn runs_left(self) -> Option<u64> {

@@ -1,28 +1,25 @@
 //! When a planned workflow runs first. Earlier versions, a pause and its grant can all delay that.
 
-use anyhow::Context;
 use ditto_workflow::registry::due_slots::Done;
 
 use crate::chain::grant::{self, GrantState, GrantStatus};
-use crate::chain::inspect::{self, WorkflowStatus};
+use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
-use crate::chain::published::Found;
-use crate::model::decoder::Decoder;
 use crate::model::due;
 use crate::model::session::Opening;
 use crate::model::state::State;
 use crate::model::units::date;
-use crate::send::onchain::OnChain;
 use crate::send::plan::{FirstRun, Inputs, Plan};
 
 const AFTER_GRANT: &str = "needs a new permission from the wallet, because this one ends before it";
 
 impl FirstRun {
-    pub(crate) async fn estimate(inputs: Inputs<'_>, plan: &Plan) -> Self {
-        let Inputs { network, found, decoder, .. } = inputs;
+    /// `status` is that of the planned workflow. If it could not be read, the text says why.
+    pub(crate) async fn estimate(inputs: Inputs<'_>, plan: &Plan, status: &anyhow::Result<WorkflowStatus>) -> Self {
+        let Inputs { network, found, .. } = inputs;
         let undated = |text: &str| Self { at: None, text: text.to_owned() };
         let now = network.block.timestamp;
-        let status = match planned_status(network, plan, found, decoder).await {
+        let status = match status {
             Ok(status) => status,
             Err(error) => {
                 return undated(&format!(
@@ -91,32 +88,4 @@ fn grant_ready(status: &GrantStatus, now: u64) -> Option<u64> {
 fn has_ended(status: &GrantStatus, time: u64) -> bool {
     let is_expired = status.grant.expiry().is_some_and(|end| end <= time);
     is_expired || matches!(status.state, GrantState::Revoked | GrantState::Expired | GrantState::Spent)
-}
-
-/// The planned workflow with the executions that it inherits, and without its session.
-pub(super) async fn planned_status(
-    network: &Network,
-    plan: &Plan,
-    found: &OnChain,
-    decoder: &Decoder,
-) -> anyhow::Result<WorkflowStatus> {
-    let unchanged = found.earlier.iter().find(|earlier| Some(earlier.id) == plan.published);
-    let (id, workflow) = match unchanged {
-        Some(same) => (same.id, same.workflow.clone()),
-        // A new workflow has no id yet, and no workflow has id 0.
-        None => (0, plan.publishes.clone().context("the plan has no workflow")?),
-    };
-    let OnChain { deposit, balance, .. } = *found;
-    let new = Found {
-        id,
-        workflow,
-        cancelled: false,
-        published_at: 0,
-        session: None,
-        policy: None,
-        deposit,
-        balance,
-        paymaster: None,
-    };
-    Box::pin(inspect::at(network, new, 0, decoder)).await
 }

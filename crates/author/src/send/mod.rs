@@ -23,6 +23,7 @@ pub(crate) mod options;
 pub(crate) mod owner;
 pub(crate) mod permits;
 pub(crate) mod plan;
+mod planned_status;
 pub(crate) mod preparation;
 mod preview;
 pub(crate) mod replaced;

@@ -34,7 +34,7 @@ use crate::send::permits::{PermitInputs, Permits};
 use crate::send::plan::{self, Choices, Count, FirstRun, Inputs, Plan};
 use crate::send::preview::Preview;
 use crate::send::steps::Steps;
-use crate::send::{network_override, operation, owner};
+use crate::send::{network_override, operation, owner, planned_status};
 use crate::system::PROGRAM;
 use crate::trial::compile::build;
 use crate::trial::{ScriptRunner, attempt, expected, hazards};
@@ -89,9 +89,10 @@ impl Review {
     pub(crate) async fn read(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby, account: AccountState) -> Self {
         let Inputs { network, manifest, .. } = inputs;
         let mut compared = checks::compare(inputs, plan, nearby).await;
-        let count = Count::read(inputs, plan).await;
+        let status = planned_status::read(inputs, plan).await;
+        let first_run = FirstRun::estimate(inputs, plan, &status).await;
+        let count = Count::of(manifest, status.as_ref().ok());
         compared.extend(count.and_then(|count| count.warning(plan.starts_fresh(inputs))));
-        let first_run = FirstRun::estimate(inputs, plan).await;
         let (grants, unread_grants) = match account {
             AccountState::Deployed => open_grants::or_warning(network, plan.wanted.account).await,
             AccountState::Planned => Default::default(),

@@ -397,6 +397,11 @@ impl Manifest {
         self.session_key.unwrap_or_else(|| session_of(account, &self.name))
     }
 
+    /// Its `count`, unless that is missing or zero, which both mean no limit.
+    pub(crate) fn limiting_count(&self) -> Option<u64> {
+        self.count.filter(|count| *count > 0)
+    }
+
     /// The key that makes its triggers wait for older blocks, if it has one.
     pub(crate) fn waiting_key(&self) -> Option<&'static str> {
         if self.finality_seconds > Some(0) {
