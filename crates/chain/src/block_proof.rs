@@ -26,7 +26,7 @@ use serde_json::value::RawValue;
 use crate::headers::Headers;
 use crate::jsonrpc::Reply;
 use crate::node_error::{Kind, NodeError};
-use crate::state_calls::{Form, READ_SLOTS, as_call};
+use crate::state_calls::{Form, READ_SLOTS, as_call, block_number};
 use crate::{Anchor, Request, at};
 
 pub(crate) const HISTORY: Address = HISTORY_STORAGE_ADDRESS;
@@ -133,11 +133,7 @@ impl BlockProofs {
         }
         let (call, form) = as_call(request, request.anchor.hash()?)?;
         let header = match request.anchor {
-            Anchor::Chain(_) => {
-                let params: Vec<&RawValue> = serde_json::from_str(&request.params).ok()?;
-                let number = params.get(if form == Form::Word { 2 } else { 1 })?;
-                Request::block(serde_json::from_str::<U64>(number.get()).ok()?.to())
-            }
+            Anchor::Chain(_) => Request::block(block_number(request)?),
             anchor => Request::new("eth_getBlockByHash", &json!([anchor.hash(), false])),
         };
         let CallParams(call, _, overrides) = serde_json::from_str(&call.params).ok()?;

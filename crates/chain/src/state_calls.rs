@@ -1,7 +1,7 @@
 //! Calls that read accounts and storage. Plain reads are converted into them, so that they share the calls' execution and checks.
 
 use alloy::hex;
-use alloy::primitives::{Address, B256, Bytes, U256, address};
+use alloy::primitives::{Address, B256, Bytes, U64, U256, address};
 use ditto_evm::Code;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::value::{RawValue, to_raw_value};
@@ -23,7 +23,7 @@ pub(crate) const READ_CODES: &str =
     "0x600060005b36811015602b578035803b80845280600085602001843c9050602001820191506020016004565b506000f3";
 
 /// How a call's output maps to the request's result.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug)]
 pub(crate) enum Form {
     /// The bytes that it returned.
     Returned,
@@ -54,6 +54,17 @@ pub(crate) fn as_call(request: &Request, block: B256) -> Option<(Request, Form)>
         }
         _ => return None,
     })
+}
+
+/// The number of the block that a request of [`as_call`] is about. `None` if it names the block in another way.
+pub(crate) fn block_number(request: &Request) -> Option<u64> {
+    let params: Vec<&RawValue> = serde_json::from_str(&request.params).ok()?;
+    let block = match (request.method, params.as_slice()) {
+        ("eth_getStorageAt", [_address, _slot, block, ..]) => block,
+        ("eth_call" | "eth_getBalance" | "eth_getCode", [_subject, block, ..]) => block,
+        _ => return None,
+    };
+    Some(serde_json::from_str::<U64>(block.get()).ok()?.to())
 }
 
 impl Form {
