@@ -125,7 +125,7 @@ impl Simulated {
 
     /// The result of a successful call of this function.
     fn returned<C: SolCall>(&self) -> Option<C::Return> {
-        C::abi_decode_returns(&self.return_data).ok().filter(|_| self.works())
+        if self.works() { C::abi_decode_returns(&self.return_data).ok() } else { None }
     }
 
     /// The revert data. Some endpoints return it only inside the error.

@@ -231,7 +231,9 @@ async fn explain_failure(
     decoder: &Decoder,
     failure: &Failure,
 ) -> Tried {
-    if let Some(call) = failure.call.and_then(|index| rehearsal.calls.get(index)).filter(|_| failure.returned_false) {
+    if failure.returned_false
+        && let Some(call) = failure.call.and_then(|index| rehearsal.calls.get(index))
+    {
         let refusal = Refusal::ReturnsFalse { token: call.to.into() };
         return Tried { code: refusal.code(), ..Tried::without_effects(Some(false), None, refusal.to_string()) };
     }

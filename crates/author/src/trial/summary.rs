@@ -120,13 +120,12 @@ impl Summary {
 
         // An earlier payment must not pass for the latest one.
         let is_unconfirmed = status.latest().is_some_and(|latest| latest.ended == Ended::Unconfirmed);
-        let last = runs.first().filter(|_| !is_unconfirmed).and_then(|last| {
-            match sentence::paid(store.split(&last.calls).0, &decoder.units) {
-                Some(payments) => Some(format!("paid {payments}")),
-                None => {
-                    let changes = last.changes.in_words(&decoder.units).into_iter().map(|(amount, _)| amount);
-                    changes.reduce(|one, other| format!("{one}, {other}")).map(|changes| format!("moved {changes}"))
-                }
+        let latest_run = if is_unconfirmed { None } else { runs.first() };
+        let last = latest_run.and_then(|last| match sentence::paid(store.split(&last.calls).0, &decoder.units) {
+            Some(payments) => Some(format!("paid {payments}")),
+            None => {
+                let changes = last.changes.in_words(&decoder.units).into_iter().map(|(amount, _)| amount);
+                changes.reduce(|one, other| format!("{one}, {other}")).map(|changes| format!("moved {changes}"))
             }
         });
         let shortfall = match expected {

@@ -55,8 +55,10 @@ pub(super) async fn find(
     if tried.is_empty {
         return Ok(Some(Failure::NothingToDo));
     }
-    let problem = tried.problems.iter().find(|problem| OF_THE_MESSAGE.contains(&problem.code));
-    if let Some(problem) = problem.filter(|_| !tried.is_incomplete && !tried.renews) {
+    if !tried.is_incomplete
+        && !tried.renews
+        && let Some(problem) = tried.problems.iter().find(|problem| OF_THE_MESSAGE.contains(&problem.code))
+    {
         return Ok(Some(Failure::Fails(problem.to_string())));
     }
     ensure!(tried.problems.is_empty(), "{}", tried.attempt.problems.join("; "));

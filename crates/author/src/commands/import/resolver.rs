@@ -91,7 +91,9 @@ pub(super) async fn run(flags: &ResolverFlags, destination: &Destination) -> any
     let note = flags.fee_cap.note();
     let fields = json!({ "resolver": resolver, "target": target, "proxy": proxy, "notes": note.as_slice() });
     destination.report(&directory, &does, fields, &warnings);
-    if let Some(note) = note.filter(|_| !destination.json) {
+    if !destination.json
+        && let Some(note) = note
+    {
         println!("\n{}", hanging(note, 0));
     }
     Ok(())
