@@ -319,8 +319,7 @@ pub(super) async fn input(network: &Network, hash: B256) -> Result<Bytes, ReadEr
     if let Some(input) = cached {
         return Ok(input);
     }
-    let answers = network.rpc.ask_all(vec![Request::new("eth_getTransactionByHash", &json!([hash]))]).await;
-    let answer = answers.into_iter().next().ok_or(ReadError::MissingTransaction(hash))??;
+    let answer = network.rpc.ask(Request::new("eth_getTransactionByHash", &json!([hash]))).await?;
     parse_input(network.rpc.chain(), hash, answer.get())
 }
 

@@ -162,8 +162,7 @@ impl Export<'_> {
     }
 
     async fn add_operation(&mut self, run: &Run, operation: &Operation) {
-        let is_own = |item: &&Item| item.operation.is_some_and(|own| own.occurrence == operation.occurrence);
-        let executed = Vec::from_iter(run.items.iter().filter(|item| item.is_executed()).filter(is_own));
+        let executed = Vec::from_iter(run.items.iter().filter(|item| item.is_executed_by(operation)));
         let mut paid = receipts::Attributed::default();
         if executed.iter().any(|item| item.calls.is_empty()) {
             let confirmed = executed.iter().filter(|item| item.outcome == Outcome::Executed);
@@ -181,7 +180,7 @@ impl Export<'_> {
             let row = self.row(run, item);
             self.rows.push(Row { payment: row.payment.or(paid.by_key.remove(&item.key)), booking: Some(share), ..row });
         }
-        for item in run.items.iter().filter(is_own).filter(|item| item.skipped.is_some()) {
+        for item in run.items.iter().filter(|item| item.is_handled_by(operation) && item.skipped.is_some()) {
             let row = self.row(run, item);
             self.rows.push(if item.outcome == Outcome::Skipped {
                 Row { booking: Some(without_fee), ..row }

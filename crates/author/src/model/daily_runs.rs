@@ -34,8 +34,7 @@ pub(crate) fn most(manifest: &Manifest) -> Option<u64> {
     let periods = manifest.triggers.iter().filter_map(|table| table.every);
     let periods = periods.map(|slots| slots.saturating_mul(slot_seconds(manifest))).chain(manifest.interval);
     let frequencies = crons.chain(periods.filter(|seconds| *seconds > 0).map(Frequency::of_period));
-    let count = manifest.count.filter(|count| *count > 0);
-    let runs = frequencies.map(|frequency| frequency.runs(manifest)).chain(count).min()?;
+    let runs = frequencies.map(|frequency| frequency.runs(manifest)).chain(manifest.limiting_count()).min()?;
     Some(runs.min(most_operations(manifest)))
 }
 

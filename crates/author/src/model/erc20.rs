@@ -1,5 +1,8 @@
 //! The functions of ERC-20 tokens.
 
+/// The signature of `transfer` in a policy's entry. Its limits refer to the arguments by these names.
+pub(crate) const TRANSFER: &str = "transfer(address to, uint256 amount)";
+
 alloy::sol! {
     function transfer(address to, uint256 amount) external returns (bool);
     function transferFrom(address from, address to, uint256 amount) external returns (bool);

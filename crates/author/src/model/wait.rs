@@ -12,7 +12,8 @@ use crate::model::manifest::Manifest;
 use crate::model::publication;
 use crate::model::units::grouped;
 
-/// A workflow with only those parts of a manifest that decide its waits, and whether it sleeps meanwhile. Invalid triggers are reported elsewhere.
+/// A workflow with only those parts of a manifest that decide its waits, and whether it sleeps meanwhile. Invalid
+/// triggers are reported elsewhere.
 pub(crate) fn workflow(manifest: &Manifest) -> Workflow {
     let Manifest { overlap, finality_seconds, confirmation_seconds, .. } = *manifest;
     let triggers = publication::triggers(manifest).unwrap_or_default();

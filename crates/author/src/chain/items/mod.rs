@@ -172,9 +172,14 @@ impl Run {
 }
 
 impl Item {
-    /// Whether operators have made its calls, whether or not a token confirms them.
-    pub(crate) fn is_executed(&self) -> bool {
-        self.operation.is_some() && self.skipped.is_none()
+    /// Whether this operation has executed or skipped it.
+    pub(crate) fn is_handled_by(&self, operation: &Operation) -> bool {
+        self.operation.is_some_and(|own| own.occurrence == operation.occurrence)
+    }
+
+    /// Whether this operation has made its calls, whether or not a token confirms them.
+    pub(crate) fn is_executed_by(&self, operation: &Operation) -> bool {
+        self.is_handled_by(operation) && self.skipped.is_none()
     }
 
     /// Why it was skipped or is unconfirmed; empty otherwise.

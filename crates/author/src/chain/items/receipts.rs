@@ -91,8 +91,7 @@ pub(crate) async fn confirm(network: &Network, ledger: &mut Ledger) {
         let reads = Vec::from_iter(run.operations.iter().map(|operation| read_moved(network, nonces, *operation)));
         let results: Vec<_> = stream::iter(reads).buffered(CONCURRENCY).collect().await;
         for (operation, moved) in run.operations.iter().zip(results) {
-            let is_own = |item: &Item| item.operation.is_some_and(|own| own.occurrence == operation.occurrence);
-            let items = Vec::from_iter(run.items.iter_mut().filter(|item| item.is_executed() && is_own(item)));
+            let items = Vec::from_iter(run.items.iter_mut().filter(|item| item.is_executed_by(operation)));
             match moved {
                 Ok(moved) => mark_unconfirmed(nonces.account, items, &moved),
                 Err(_) => {

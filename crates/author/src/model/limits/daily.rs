@@ -11,6 +11,7 @@ use ditto_workflow::registry::REVERTS;
 use crate::model::amount::Amount;
 use crate::model::daily_runs;
 use crate::model::declared::declared;
+use crate::model::erc20::TRANSFER;
 use crate::model::limits::describe::word;
 use crate::model::limits::enforced::{Enforced, Reason, fee_limit};
 use crate::model::limits::{Allowed, DAY_BITS, ETHER, Entry, entries};
@@ -19,7 +20,6 @@ use crate::model::payments::Summary;
 
 /// The functions that give tokens away. The amount is their last argument.
 const TOKEN_FUNCTIONS: [&str; 3] = [TRANSFER, APPROVE, "transferFrom(address from, address to, uint256 amount)"];
-const TRANSFER: &str = "transfer(address to, uint256 amount)";
 const APPROVE: &str = "approve(address spender, uint256 amount)";
 /// Gas for a row of a payroll. It covers a first payment to a recipient under Glamsterdam.
 const ROW_GAS: u64 = 300_000;
@@ -133,7 +133,7 @@ pub(crate) fn derive(
             allow.budget =
                 Some(BudgetTable { amount: Some(amount_name(allow, argument)), per_run, ..BudgetTable::default() });
             // A selector does not say which arguments there are.
-            if allow.call.as_deref().and_then(function).is_none() {
+            if allow.function().is_none() {
                 allow.call = token_function(entry).map(str::to_owned);
             }
         }
@@ -230,8 +230,7 @@ fn token_function(entry: &Entry) -> Option<&'static str> {
 
 /// The name of a token function's amount in the entry's signature, or else its index.
 fn amount_name(allow: &AllowTable, argument: u16) -> String {
-    let name =
-        allow.call.as_deref().and_then(function).and_then(|mut function| function.inputs.pop()).map(|last| last.name);
+    let name = allow.function().and_then(|mut function| function.inputs.pop()).map(|last| last.name);
     name.filter(|name| !name.is_empty()).unwrap_or_else(|| argument.to_string())
 }
 

@@ -215,7 +215,7 @@ fn entries(allowed: &[AllowTable]) -> Result<Vec<Entry>, ManifestError> {
 fn entry(key: &str, allow: &AllowTable) -> Result<Entry, ManifestError> {
     let wrong = |at: &str, problem: String| ManifestError::new(format!("{key}.{at}"), problem);
     let selector = crate::model::manifest::selector(allow).map_err(|problem| wrong("call", problem))?;
-    let function = allow.call.as_deref().and_then(crate::model::manifest::function);
+    let function = allow.function();
     let inputs = function.as_ref().map(|function| function.inputs.as_slice());
     let mut bounds = Vec::new();
     for (name, value) in &allow.bounds {

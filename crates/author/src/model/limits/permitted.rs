@@ -43,10 +43,8 @@ pub(crate) fn sentences(
         Some(_) => "A paymaster pays for the gas.".to_owned(),
         None => format!("The account pays for the gas: at most {} a unit{daily}.{tip}", policy.max_fee_per_gas),
     };
-    let count = manifest
-        .count
-        .filter(|count| *count > 0)
-        .map(|count| format!("The workflow ends after {}.", counted(count as usize, "run")));
+    let count =
+        manifest.limiting_count().map(|count| format!("The workflow ends after {}.", counted(count as usize, "run")));
     let end = manifest.valid_until.filter(|end| end.0 != 0).map(|end| format!("{}, or until ", date(end.0)));
     let end = format!("This holds until {}you cancel the workflow.", end.unwrap_or_default());
     let calls = own.map(|entry| allowed(entry, units, enforced));

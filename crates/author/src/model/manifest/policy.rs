@@ -141,6 +141,11 @@ impl PolicyTable {
 }
 
 impl AllowTable {
+    /// The function that it allows, if it names one by its signature.
+    pub(crate) fn function(&self) -> Option<Function> {
+        function(self.call.as_deref()?)
+    }
+
     /// Its budget, unless that only says that a day is unlimited.
     pub(crate) fn limiting_budget(&self) -> Option<&BudgetTable> {
         self.budget.as_ref().filter(|budget| budget.per_run.is_some() || budget.per_day != Some(Amount::UNLIMITED))

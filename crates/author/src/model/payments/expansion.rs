@@ -8,8 +8,8 @@ use serde_json::Value;
 
 use crate::model::amount::Amount;
 use crate::model::daily_runs;
-use crate::model::erc20::transferCall;
-use crate::model::manifest::{AllowTable, BudgetTable, Manifest, function, selector};
+use crate::model::erc20::{TRANSFER, transferCall};
+use crate::model::manifest::{AllowTable, BudgetTable, Manifest, selector};
 use crate::model::payments::error::{ListError, TotalError};
 use crate::model::payments::list::List;
 use crate::model::payments::script;
@@ -18,7 +18,6 @@ use crate::model::payments::script;
 pub(crate) const SCRIPT: &str = "payments.ts";
 /// The addresses that fit the module's storage for a session, besides the budget and a limit on fees.
 pub(super) const MAX_LISTED: usize = 735;
-const TRANSFER: &str = "transfer(address to, uint256 amount)";
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum PaymentsError {
@@ -114,10 +113,10 @@ fn bare_entry(token: Address) -> AllowTable {
 
 /// How an entry refers to the two arguments of `transfer`. One with only the selector gets the signature.
 fn argument_names(allow: &mut AllowTable) -> [String; 2] {
-    if allow.call.as_deref().and_then(function).is_none() {
+    if allow.function().is_none() {
         allow.call = Some(TRANSFER.into());
     }
-    let inputs = allow.call.as_deref().and_then(function).map_or_default(|function| function.inputs);
+    let inputs = allow.function().map_or_default(|function| function.inputs);
     [0, 1].map(|at| match inputs.get(at) {
         Some(input) if !input.name.is_empty() => input.name.clone(),
         _ => at.to_string(),

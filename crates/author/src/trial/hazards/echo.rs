@@ -62,7 +62,7 @@ pub(crate) fn warning(manifest: &Manifest, own: &[EventReport], decoder: &Decode
             )
         },
     );
-    let code = if manifest.count.is_some_and(|count| count > 0) { Code::Repeats } else { Code::TriggersItself };
+    let code = if manifest.limiting_count().is_some() { Code::Repeats } else { Code::TriggersItself };
     Some(code.warning(format!(
         "it triggers itself: a run emits {event} of {}, and that event makes the next run due. So it pays again and again. \
          {remedy}. `count` limits how often it can happen",
