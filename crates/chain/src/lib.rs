@@ -120,7 +120,6 @@ cfg_select! {
         pub use mock_transport::MockTransport;
         pub use obstacle::Obstacle;
         pub use outage::is_filters_fault;
-        pub use pager::batch_blocks;
         pub use pruning::{has_pruned_logs, require_logs};
         pub use reading::ContractCall;
         pub use registration::registration;

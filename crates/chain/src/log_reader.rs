@@ -53,6 +53,15 @@ impl<'a> Reader<'a> {
         join_all(filters.iter().zip(answers).map(|(filter, answer)| self.check(filter, answer))).await
     }
 
+    /// Fails if all answers together are larger than one response may be.
+    pub(super) fn check_size(&self) -> Result<(), RpcError> {
+        let limit = self.rpc.limits().response_bytes;
+        if self.bytes.load(Ordering::Relaxed) > limit {
+            return Err(RpcError::TooLarge { chain: self.rpc.chain(), limit });
+        }
+        Ok(())
+    }
+
     async fn read_batched(&self, filter: &LogFilter) -> Result<Vec<Log>, RpcError> {
         let answer = self.search(filter).await?;
         self.verify(filter, answer).await

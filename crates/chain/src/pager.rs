@@ -60,14 +60,6 @@ pub fn page_blocks(rpc: &Rpc) -> u64 {
     size.accepted.max(least).min(rpc.limits().log_blocks)
 }
 
-/// The number of blocks that a full batch of pages probably covers. A search that starts over when it is cancelled should be
-/// no longer, or a slow endpoint with small pages may never finish it.
-#[cfg(not(target_family = "wasm"))]
-#[must_use]
-pub fn batch_blocks(rpc: &Rpc) -> u64 {
-    page_blocks(rpc).saturating_mul(MAX_PAGES_PER_BATCH as u64)
-}
-
 impl Pager {
     /// For a caller that stops after this many pages.
     #[must_use]

@@ -3,7 +3,7 @@
 //! Used when the range is short, or when the trigger has more events than the index keeps.
 
 use alloy::eips::BlockNumHash;
-use ditto_chain::{Batcher, LogEntry, LogFilter, Pager, RpcError, batch_blocks, page_blocks, require_logs};
+use ditto_chain::{Batcher, LogEntry, LogFilter, Pager, RpcError, page_blocks, require_logs};
 use ditto_sandbox::LOG_RANGE_BLOCKS;
 use ditto_workflow::registry::triggers::EventFilter;
 
@@ -38,8 +38,6 @@ impl<'a> OwnSearch<'a> {
         // New triggers begin together, and their short searches share a request.
         let mut shared = None;
         if is_short {
-            // A cancelled check loses its current step.
-            filter.to = filter.to.min(known.to.saturating_add(batch_blocks(rpc)));
             shared = Some(self.node.logs(tip, &filter).await);
         }
         let logs = match shared {

@@ -1,7 +1,5 @@
 //! The searches that only native builds have. They verify answers against headers, and know the hashes of the blocks read.
 
-use std::sync::atomic::Ordering;
-
 use alloy::eips::BlockNumHash;
 use alloy::rpc::types::Log;
 
@@ -36,24 +34,6 @@ impl LogPager {
     }
 }
 
-/// All logs of a filter. Together they are no larger than one response may be.
-async fn all(reader: Reader<'_>, filter: &LogFilter) -> Result<Vec<Log>, RpcError> {
-    let limit = reader.rpc.limits().response_bytes;
-    let mut pager = Pager::default();
-    let mut rest = filter.clone();
-    let mut logs = Vec::new();
-    while rest.from <= rest.to {
-        let page = pager.read(&reader, &rest, End::First).await?;
-        if reader.bytes.load(Ordering::Relaxed) > limit {
-            return Err(RpcError::TooLarge { chain: reader.rpc.chain(), limit });
-        }
-        logs.extend(page.logs);
-        let Some(next) = page.to.checked_add(1) else { break };
-        rest.from = next;
-    }
-    Ok(logs)
-}
-
 impl Rpc {
     /// The logs of a filter on the chain that ends in `anchor`, by block and index.
     ///
@@ -61,22 +41,29 @@ impl Rpc {
     /// As [`Self::ask`]; [`RpcError::NoBlock`] when no endpoint has the anchor; [`RpcError::TooLarge`] when the logs
     /// have more bytes than one answer may have; [`RpcError::Shape`] when a recent block's logs do not arrive.
     pub async fn logs(&self, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<Log>, RpcError> {
-        all(Reader::new(self, anchor), filter).await
+        let reader = Reader::new(self, anchor);
+        let mut pager = Pager::default();
+        let mut rest = filter.clone();
+        let mut logs = Vec::new();
+        while rest.from <= rest.to {
+            let page = pager.read(&reader, &rest, End::First).await?;
+            reader.check_size()?;
+            logs.extend(page.logs);
+            let Some(next) = page.to.checked_add(1) else { break };
+            rest.from = next;
+        }
+        Ok(logs)
     }
 }
 
 impl Batcher {
-    /// The logs of a filter on the chain that ends in `anchor`, by block and index.
+    /// The logs of a filter on the chain that ends in `anchor`, by block and index. If the call is cancelled, the next one
+    /// with the same lists and first block continues it.
     ///
     /// # Errors
     /// As [`Rpc::logs`].
     pub async fn logs(&self, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<LogEntry>, RpcError> {
         Ok(batched_logs(self, anchor, filter).await?.into_iter().filter_map(LogEntry::from_log).collect())
-    }
-
-    /// Runs a search without waiting for others.
-    pub(crate) async fn search(&self, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<Log>, RpcError> {
-        all(self.reader(anchor), filter).await
     }
 }
 

@@ -30,9 +30,13 @@ pub(crate) struct Cached {
 
 impl Cached {
     pub(crate) fn new(logs: AllLogs) -> Self {
-        let size = |log: &Log| size_of::<Log>() + size_of_val(log.topics()) + log.data().data.len();
-        Self { bytes: logs.as_deref().unwrap_or_default().iter().map(size).sum(), logs }
+        Self { bytes: bytes_of(logs.as_deref().unwrap_or_default()), logs }
     }
+}
+
+/// The size of logs in memory.
+pub(crate) fn bytes_of(logs: &[Log]) -> usize {
+    logs.iter().map(|log| size_of::<Log>() + size_of_val(log.topics()) + log.data().data.len()).sum()
 }
 
 impl BlockLogs {
