@@ -113,7 +113,7 @@ const ETHEREUM: Chain = Chain {
     pin_lag_seconds: 16,
     // Slots begin a second after blocks, so a slot's last second is the time of the block that executes it.
     founding: (12, 1),
-    builders: &["https://relay.flashbots.net", "https://rpc.titanbuilder.xyz", "https://rpc.quasar.win"],
+    builders: &["https://rpc.buildernet.org", "https://rpc.titanbuilder.xyz", "https://rpc.quasar.win"],
     poll_ms: 1_000,
     set_settles_blocks: 128,
     confirmations: 2,

@@ -20,7 +20,7 @@ use crate::submission::Signed;
 use crate::unmined::Unmined;
 
 pub struct Account {
-    signer: Signer,
+    pub(crate) signer: Signer,
     chain_id: u64,
     /// The contract to which its calls also delegate the account (EIP-7702).
     pub(crate) delegate: Option<Address>,

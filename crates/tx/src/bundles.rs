@@ -1,29 +1,38 @@
 //! Sends transactions to block builders, as bundles for the next block (`eth_sendBundle`).
 //!
 //! A bundle is valid for one block, and is dropped if a transaction in it reverts. So a transaction that its block left
-//! out has cost nothing, and its nonce is free again. An account's nonces are consecutive, so every bundle repeats the
-//! earlier transactions for its block.
+//! out has cost nothing, and its nonce is free again.
 //!
-//! A bundle has at most 100 transactions and 300,000 bytes. A new random key signs the requests after each start
-//! (`X-Flashbots-Signature`).
+//! An account's nonces are consecutive, and builders differ in how they combine its bundles. So a transaction that shares
+//! its block with others is sent in two:
+//!
+//! - One has all transactions for the block. It lists all but the last in `droppingTxHashes`, so that it stays valid after
+//!   a shorter bundle.
+//! - One has only this transaction. rbuilder holds it back until the previous nonce is used. It discards the longer bundle
+//!   as soon as that bundle's first nonce is used, even if that transaction may be dropped. This bundle has no optional
+//!   field, so it also serves an endpoint that ignores or refuses `droppingTxHashes`.
+//!
+//! The account's key signs the requests (`X-Flashbots-Signature`), because builders pay their refunds to that signer. Only
+//! BuilderNet documents another way to name the recipient.
 
 use std::sync::Arc;
 
 use alloy::consensus::{Transaction, TxEnvelope};
 use alloy::eips::Decodable2718;
-use alloy::primitives::{U64, keccak256};
-use alloy::signers::SignerSync;
+use alloy::primitives::utils::eip191_message;
+use alloy::primitives::{B256, Bytes, U64, keccak256};
 use alloy::signers::local::PrivateKeySigner;
 use alloy::transports::http::reqwest::StatusCode;
 use ditto_chain::{Answer, Request, Rpc, RpcError, RpcUrl};
 use ditto_protocol::network::Route;
-use futures::future::select_ok;
+use futures::future::{select_ok, try_join_all};
 use parking_lot::Mutex;
 use serde_json::json;
 
 use crate::account::Account;
 use crate::lookup::decode;
 use crate::relay::Relay;
+use crate::signer::{SignError, Signer};
 use crate::submission::Signed;
 use crate::unmined::{Unmined, add, reveal};
 
@@ -63,8 +72,6 @@ impl NextBlock {
 pub(crate) struct Bundles {
     account: Arc<Account>,
     routing: Routing,
-    /// Signs requests. Builders accept any key, and only collect its reputation.
-    identity: PrivateKeySigner,
     relays: Mutex<RelayCache>,
 }
 
@@ -83,8 +90,7 @@ impl std::fmt::Debug for Bundles {
 
 impl Bundles {
     pub(crate) fn new(account: Arc<Account>, routing: Routing) -> Self {
-        let identity = PrivateKeySigner::random();
-        Self { account, routing, identity, relays: Mutex::default() }
+        Self { account, routing, relays: Mutex::default() }
     }
 
     /// The only block that can include a transaction; `None` if it is not in a bundle, or is public.
@@ -129,8 +135,18 @@ impl Bundles {
         {
             return Some(Err(builders_error(chain, "the next block's bundle is full".into())));
         }
-        let params = json!([{ "txs": transactions, "blockNumber": U64::from(block) }]);
-        let answer = self.post(chain, builders, Relay::body("eth_sendBundle", &params)).await;
+        let mut bundles = vec![transactions.as_slice()];
+        if transactions.len() > 1 {
+            bundles.push(std::slice::from_ref(&signed.raw));
+        }
+        // A remote key signs both in one round trip, and for all builders.
+        let signing = bundles.into_iter().map(|bundle| SignedBundle::new(&self.account.signer, bundle, block));
+        let bundles = match try_join_all(signing).await {
+            Ok(bundles) => bundles,
+            // No builder has refused the transaction, so it stays private.
+            Err(error) => return Some(Err(builders_error(chain, format!("cannot sign the bundle: {error}")))),
+        };
+        let answer = self.post(chain, builders, &bundles).await;
         if answer.is_err() && self.reveal(signed) { None } else { Some(answer) }
     }
 
@@ -141,12 +157,9 @@ impl Bundles {
         }
     }
 
-    /// Posts to all builders, and returns as soon as one accepts.
-    async fn post(&self, chain: u64, builders: Vec<String>, body: String) -> Answer {
-        let header = signature(&self.identity, &body).map_err(|error| builders_error(chain, error.to_string()))?;
-        let post = |relay: Arc<Relay>| {
-            let body = body.clone();
-            let header = header.clone();
+    /// Posts the bundles to all builders, and returns as soon as one is accepted.
+    async fn post(&self, chain: u64, builders: Vec<String>, bundles: &[SignedBundle]) -> Answer {
+        let post = |relay: Arc<Relay>, SignedBundle { body, header }| {
             // A task of its own, so that it continues after another builder has answered.
             let posting = tokio::spawn(async move {
                 let answer = relay.ask(chain, body, Some(header)).await;
@@ -161,7 +174,10 @@ impl Bundles {
             });
             Box::pin(async move { posting.await.unwrap_or(Err(())) })
         };
-        let posts: Vec<_> = self.relays(builders).into_iter().map(post).collect();
+        let mut posts = Vec::new();
+        for relay in self.relays(builders) {
+            posts.extend(bundles.iter().map(|bundle| post(relay.clone(), bundle.clone())));
+        }
         let accepted = if posts.is_empty() { Err(()) } else { select_ok(posts).await };
         // A builder's error may concern any transaction of the bundle, so it says nothing about this one.
         accepted.map(|(answer, _)| answer).map_err(|()| builders_error(chain, "no builder accepts the bundle".into()))
@@ -189,8 +205,8 @@ pub async fn probe_builder(chain: u64, url: &RpcUrl, block: u64) -> Result<(), R
     const METHOD_NOT_FOUND: i64 = -32_601;
     let failed = |cause| RpcError::Transport { chain, urls: url.redacted(), cause };
     let relay = Relay::new(0, url).map_err(|error| failed(error.to_string()))?;
-    let body = Relay::body("eth_sendBundle", &json!([{ "txs": [], "blockNumber": U64::from(block) }]));
-    let header = signature(&PrivateKeySigner::random(), &body).map_err(|error| failed(error.to_string()))?;
+    let empty = SignedBundle::new(&PrivateKeySigner::random().into(), &[], block).await;
+    let SignedBundle { body, header } = empty.map_err(|error| failed(error.to_string()))?;
     let (status, response) = relay.post(body, Some(header)).await.map_err(failed)?;
     if !status.is_success() && status != StatusCode::BAD_REQUEST {
         return Err(failed(format!("it responds with {status}")));
@@ -201,12 +217,33 @@ pub async fn probe_builder(chain: u64, url: &RpcUrl, block: u64) -> Result<(), R
     Ok(())
 }
 
-/// The value of `X-Flashbots-Signature`: EIP-191 over the text of the body's hash.
-fn signature(identity: &PrivateKeySigner, body: &str) -> alloy::signers::Result<String> {
-    let signature = identity.sign_message_sync(keccak256(body).to_string().as_bytes())?;
-    Ok(format!("{}:{}", identity.address(), alloy::hex::encode_prefixed(signature.as_bytes())))
+/// A request for `eth_sendBundle`.
+#[derive(Clone)]
+struct SignedBundle {
+    body: String,
+    /// The value of `X-Flashbots-Signature`: EIP-191 over the text of the body's hash.
+    header: String,
+}
+
+impl SignedBundle {
+    async fn new(signer: &Signer, transactions: &[Bytes], block: u64) -> Result<Self, SignError> {
+        let mut bundle = json!({ "txs": transactions, "blockNumber": U64::from(block) });
+        if let [earlier @ .., _last] = transactions
+            && !earlier.is_empty()
+        {
+            let hashes: Vec<B256> = earlier.iter().map(keccak256).collect();
+            bundle["droppingTxHashes"] = json!(hashes);
+        }
+        let body = Relay::body("eth_sendBundle", &json!([bundle]));
+        let signature = signer.sign(&eip191_message(keccak256(&body).to_string())).await?;
+        let header = format!("{}:{}", signer.address(), alloy::hex::encode_prefixed(signature.as_bytes()));
+        Ok(Self { body, header })
+    }
 }
 
 fn builders_error(chain: u64, cause: String) -> RpcError {
     RpcError::Transport { chain, urls: "the builders".into(), cause }
 }
+
+#[cfg(test)]
+mod real_time;

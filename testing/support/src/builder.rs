@@ -1,6 +1,7 @@
 //! A block builder in front of anvil, with the requests, signatures and errors of Flashbots' `eth_sendBundle`.
 //!
-//! It passes a bundle's transactions to anvil's pool if they are for the next block and do not revert.
+//! It passes a bundle for the next block to anvil's pool, and treats it as rbuilder does. A bundle is atomic. It waits until
+//! its first nonce is the next one, and is void once that nonce is used, whatever `droppingTxHashes` lists.
 
 use std::collections::HashSet;
 use std::io;
@@ -36,7 +37,31 @@ struct Shared {
     /// It builds no block whose number is a multiple of this; 0 builds all.
     loses_every: AtomicU64,
     bundles: AtomicU64,
-    included: Mutex<HashSet<B256>>,
+    books: Mutex<Books>,
+}
+
+#[derive(Debug, Default)]
+struct Books {
+    /// The bundles whose first nonce is not the next one yet, in order of arrival.
+    waiting: Vec<Bundle>,
+    included: HashSet<B256>,
+    refunded: HashSet<Address>,
+}
+
+#[derive(Debug)]
+struct Bundle {
+    block: u64,
+    /// Who signed the request.
+    signer: Address,
+    /// At least one.
+    transactions: Vec<Decoded>,
+}
+
+#[derive(Debug)]
+struct Decoded {
+    raw: Bytes,
+    from: Address,
+    envelope: TxEnvelope,
 }
 
 /// An HTTP status, and the code and message of a JSON-RPC error.
@@ -47,8 +72,8 @@ impl Builder {
     pub async fn start(node: &str, port: u16) -> io::Result<Self> {
         let listener = tokio::net::TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await?;
         let url = format!("http://{}", listener.local_addr()?);
-        let (http, loses_every, bundles, included) = Default::default();
-        let shared = Arc::new(Shared { node: node.to_owned(), http, loses_every, bundles, included });
+        let (http, loses_every, bundles, books) = Default::default();
+        let shared = Arc::new(Shared { node: node.to_owned(), http, loses_every, bundles, books });
         let server = axum::serve(listener, Router::new().fallback(answer).with_state(shared.clone()));
         Ok(Self { url, shared, server: tokio::spawn(server.into_future()).abort_handle() })
     }
@@ -66,7 +91,12 @@ impl Builder {
 
     /// The transactions that it has passed on.
     pub async fn included(&self) -> HashSet<B256> {
-        self.shared.included.lock().await.clone()
+        self.shared.books.lock().await.included.clone()
+    }
+
+    /// The addresses that BuilderNet would refund: the signers of the requests whose bundles were passed on.
+    pub async fn refunded(&self) -> HashSet<Address> {
+        self.shared.books.lock().await.refunded.clone()
     }
 }
 
@@ -79,8 +109,8 @@ impl Drop for Builder {
 async fn answer(State(shared): State<Arc<Shared>>, headers: HeaderMap, body: String) -> (StatusCode, Json<Value>) {
     let request: Value = serde_json::from_str(&body).unwrap_or_default();
     let (status, key, value) = match read(&headers, &body, &request) {
-        Ok((block, transactions)) => {
-            shared.build(block, transactions).await;
+        Ok(bundle) => {
+            shared.build(bundle).await;
             shared.bundles.fetch_add(1, Ordering::SeqCst);
             (StatusCode::OK, "result", json!({ "bundleHash": keccak256(&body) }))
         }
@@ -89,15 +119,13 @@ async fn answer(State(shared): State<Arc<Shared>>, headers: HeaderMap, body: Str
     (status, Json(json!({ "jsonrpc": "2.0", "id": request["id"], key: value })))
 }
 
-fn read(headers: &HeaderMap, body: &str, request: &Value) -> Result<(u64, Vec<Bytes>), Refusal> {
+fn read(headers: &HeaderMap, body: &str, request: &Value) -> Result<Bundle, Refusal> {
     let header = headers.get("x-flashbots-signature").and_then(|header| header.to_str().ok());
-    let is_signed = header.and_then(|header| header.split_once(":0x")).and_then(|(address, signature)| {
+    let signer = header.and_then(|header| header.split_once(":0x")).and_then(|(address, signature)| {
         let signer = signature.parse::<Signature>().ok()?.recover_address_from_msg(keccak256(body).to_string()).ok()?;
-        Some(signer == address.parse::<Address>().ok()?)
+        (signer == address.parse::<Address>().ok()?).then_some(signer)
     });
-    if is_signed != Some(true) {
-        return Err((StatusCode::FORBIDDEN, -32_025, "invalid flashbots signature"));
-    }
+    let signer = signer.ok_or((StatusCode::FORBIDDEN, -32_025, "invalid flashbots signature"))?;
     if request["method"] != "eth_sendBundle" {
         return Err((StatusCode::BAD_REQUEST, -32_601, "rpc method is not whitelisted"));
     }
@@ -106,31 +134,79 @@ fn read(headers: &HeaderMap, body: &str, request: &Value) -> Result<(u64, Vec<By
     let transactions: Vec<Bytes> = serde_json::from_value(bundle["txs"].clone()).map_err(|_| invalid)?;
     let bytes: usize = transactions.iter().map(|raw| raw.len()).sum();
     let fits = (1..=MAX_TRANSACTIONS).contains(&transactions.len()) && bytes <= MAX_BYTES;
-    Ok((block.filter(|_| fits).ok_or(invalid)?, transactions))
+    let block = block.filter(|_| fits).ok_or(invalid)?;
+    let transactions = transactions.into_iter().map(decode).collect::<Option<_>>().ok_or(invalid)?;
+    Ok(Bundle { block, signer, transactions })
+}
+
+fn decode(raw: Bytes) -> Option<Decoded> {
+    let envelope = TxEnvelope::decode_2718_exact(&raw).ok()?;
+    let from = envelope.signature().recover_address_from_prehash(&envelope.signature_hash()).ok()?;
+    Some(Decoded { raw, from, envelope })
 }
 
 impl Shared {
-    /// Stops at the first transaction that cannot be included. Submitters send every prefix of a bundle, too.
-    async fn build(&self, block: u64, transactions: Vec<Bytes>) -> Option<()> {
-        let mut included = self.included.lock().await;
-        let number = |value| serde_json::from_value::<U64>(value).ok().map(|number| number.to::<u64>());
-        let is_next = number(self.ask("eth_blockNumber", json!([])).await?)? + 1 == block;
-        (is_next && !block.is_multiple_of(self.loses_every.load(Ordering::SeqCst))).then_some(())?;
-        for raw in transactions {
-            let transaction = TxEnvelope::decode_2718_exact(&raw).ok()?;
-            let from = transaction.signature().recover_address_from_prehash(&transaction.signature_hash()).ok()?;
-            let next = number(self.ask("eth_getTransactionCount", json!([from, "pending"])).await?)?;
-            if transaction.nonce() < next {
-                continue;
+    /// Includes the bundle if it can, and then those that have waited for it.
+    async fn build(&self, bundle: Bundle) -> Option<()> {
+        let mut books = self.books.lock().await;
+        let block = self.number("eth_blockNumber", json!([])).await? + 1;
+        if block.is_multiple_of(self.loses_every.load(Ordering::SeqCst)) {
+            return None;
+        }
+        books.waiting.push(bundle);
+        books.waiting.retain(|bundle| bundle.block == block);
+        while let Some(index) = self.first_ready(&books.waiting).await {
+            let bundle = books.waiting.remove(index);
+            if self.include(&bundle).await {
+                books.included.extend(bundle.transactions.iter().map(|transaction| *transaction.envelope.tx_hash()));
+                books.refunded.insert(bundle.signer);
             }
-            (transaction.nonce() == next).then_some(())?;
-            let gas = U64::from(transaction.gas_limit());
-            let call = json!({ "from": from, "to": transaction.to(), "data": transaction.input(), "gas": gas });
-            self.ask("eth_call", json!([call, "pending"])).await?;
-            self.ask("eth_sendRawTransaction", json!([raw])).await?;
-            included.insert(*transaction.tx_hash());
         }
         Some(())
+    }
+
+    async fn first_ready(&self, bundles: &[Bundle]) -> Option<usize> {
+        for (index, bundle) in bundles.iter().enumerate() {
+            if self.is_next(bundle.transactions.first()?).await {
+                return Some(index);
+            }
+        }
+        None
+    }
+
+    async fn is_next(&self, transaction: &Decoded) -> bool {
+        let count = self.number("eth_getTransactionCount", json!([transaction.from, "pending"])).await;
+        count == Some(transaction.envelope.nonce())
+    }
+
+    /// Passes on all transactions, or none. Each is tried after the earlier ones, which a failure takes back.
+    async fn include(&self, bundle: &Bundle) -> bool {
+        for (index, transaction) in bundle.transactions.iter().enumerate() {
+            if self.pass_on(transaction).await.is_none() {
+                for earlier in bundle.transactions[..index].iter().rev() {
+                    self.ask("anvil_dropTransaction", json!([earlier.envelope.tx_hash()])).await;
+                }
+                return false;
+            }
+        }
+        true
+    }
+
+    /// `None` if the transaction has the wrong nonce, reverts or is refused.
+    async fn pass_on(&self, transaction: &Decoded) -> Option<Value> {
+        if !self.is_next(transaction).await {
+            return None;
+        }
+        let Decoded { raw, from, envelope } = transaction;
+        let gas = U64::from(envelope.gas_limit());
+        let call = json!({ "from": from, "to": envelope.to(), "data": envelope.input(), "gas": gas });
+        self.ask("eth_call", json!([call, "pending"])).await?;
+        self.ask("eth_sendRawTransaction", json!([raw])).await
+    }
+
+    async fn number(&self, method: &str, params: Value) -> Option<u64> {
+        let number: U64 = serde_json::from_value(self.ask(method, params).await?).ok()?;
+        Some(number.to())
     }
 
     async fn ask(&self, method: &str, params: Value) -> Option<Value> {
