@@ -12,6 +12,8 @@ use crate::violation::{Reason, Violation};
 
 /// The slots in which a first attempt succeeds, even if a block is missed.
 const PROMPT_SLOTS: u64 = 3;
+/// A run that needs a working event in its slot's sample executes in this many attempts whose samples have one.
+const WITNESSED_ATTEMPTS: u64 = 2;
 
 /// When an owed run counts as lost.
 #[derive(Clone, Debug)]
@@ -80,6 +82,8 @@ impl History {
         patience: &Patience,
     ) -> Result<(), Violation> {
         let mut waited = 0;
+        // The slots of that wait whose samples had a witness, by their place in the period. One place is that of the attempts.
+        let mut witnessed = vec![0; self.period as usize];
         let mut waiting_for = None;
         let mut did_not_fire = None;
         let first = slots.start.max(patience.healthy.start.saturating_sub(patience.max_age));
@@ -105,15 +109,22 @@ impl History {
             let can_execute = patience.healthy.contains(&slot) && !workflow.failed_runs.contains(&slot);
             let run = owed.ok().filter(|run| can_execute && is_open(run));
             waiting_for = run.as_ref().map(|run| run.due);
+            let finds_witness = run.as_ref().and_then(|run| run.finds_witness(slot));
+            let enough = WITNESSED_ATTEMPTS.min(patience.slots);
+            let was_possible = finds_witness.is_none() || witnessed.iter().all(|slots| *slots >= enough);
+            witnessed[(slot % self.period) as usize] += u64::from(finds_witness != Some(false));
             match run {
-                Some(run) if waited >= run.patience(patience.slots) => {
+                Some(run) if waited >= patience.slots && was_possible => {
                     return Err(Violation::Lost { slot, due: run.due, events: run.events.len() + run.items.len() });
                 }
                 Some(run) if slot <= run.due + waited && self.is_passed_over(workflow, &run, slot + 1, patience) => {
                     return Err(Violation::Missed { slot: slot + 1, due: run.due });
                 }
                 Some(_) => waited += 1,
-                None => waited = 0,
+                None => {
+                    waited = 0;
+                    witnessed.fill(0);
+                }
             }
         }
         Ok(())

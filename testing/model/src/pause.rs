@@ -9,7 +9,7 @@ use crate::run::Run;
 const MOST_REVERTS: usize = 128;
 
 /// The most events that a script receives, so that a run with more has several operations.
-const SCRIPT_EVENTS: usize = 500;
+pub(crate) const SCRIPT_EVENTS: usize = 500;
 
 impl History {
     /// The slots from the last of these reverts until the next attempt; `None` if they suspend the version.

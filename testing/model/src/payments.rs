@@ -1,7 +1,10 @@
 //! The rules for scripts that make one payment for each event or item: when a run waits, and what it may skip.
 
+use alloy_core::primitives::keccak256;
+
 use crate::history::{Effect, Execution, Part, Payments, Version};
 use crate::ledger::Ledger;
+use crate::pause::SCRIPT_EVENTS;
 use crate::run::{Listed, Run, Suspects, Token};
 use crate::violation::Violation;
 
@@ -9,6 +12,8 @@ use crate::violation::Violation;
 const AFTER_REVERTS: [(usize, usize); 2] = [(2, 8), (3, 1)];
 /// The payments among which the cause of this many reverts lies.
 const SUSPECTS: [(usize, usize); 2] = [(2, 512), (3, 8)];
+/// A search passes this many failing events: each takes two of its 16 trials.
+const SEARCHED_EVENTS: usize = 8;
 /// Operators try this many later events in a slot, to prove that a failure is an event's own.
 const SAMPLED_EVENTS: usize = 8;
 /// Operators try this many payments that burn their gas in every slot, and a sample of more.
@@ -113,16 +118,22 @@ impl Run {
         !self.items.is_empty() && !self.has_working_payee() && !skipping_helps
     }
 
-    /// The slots for which it may stay owed, if an ordinary run may for `slots`. The specification promises only that an
-    /// attempt tries a sample of the later events for a witness. The fewer of them work, the more attempts it needs.
-    pub(crate) fn patience(&self, slots: u64) -> u64 {
-        let payees = self.payees();
-        let working = payees.iter().filter(|payee| !self.fails(**payee)).count();
-        let needs_witness = payees.first().is_some_and(|first| self.needs_proof(*first));
-        if self.version.payments != Payments::PerEvent || !needs_witness || working == 0 {
-            return slots;
+    /// Whether the attempt in this slot finds the working event that it needs to skip the first one. `None` if it needs none.
+    ///
+    /// The specification: the search passes eight events, and then "the script runs with each of eight later events alone",
+    /// in the order of the hash of the slot and the event's index.
+    pub(crate) fn finds_witness(&self, slot: u64) -> Option<bool> {
+        if self.version.payments != Payments::PerEvent {
+            return None;
         }
-        slots.max(slots * payees.len() as u64 / (working * SAMPLED_EVENTS) as u64)
+        let payees = self.payees();
+        if !self.needs_proof(*payees.first()?) || !self.has_working_payee() {
+            return None;
+        }
+        let mut order = Vec::from_iter(0..payees.len().min(SCRIPT_EVENTS));
+        let rank = |index: &usize| keccak256([slot.to_be_bytes(), (*index as u64).to_be_bytes()].concat());
+        order[SEARCHED_EVENTS.min(payees.len())..].sort_by_cached_key(rank);
+        Some(order.into_iter().take(SEARCHED_EVENTS + SAMPLED_EVENTS).any(|index| !self.fails(payees[index])))
     }
 
     /// Whether a payment that works comes before this one.
