@@ -3,9 +3,13 @@
 //! Only the script knows which calls belong to an event. So if the calls for all events do not fit or do not work, it runs
 //! again with fewer. The place of the first bad call shows how many to try.
 
+use std::collections::HashMap;
+
 use alloy::primitives::B256;
 use ditto_sandbox_api::Call;
 use ditto_sandbox_api::outcome::Outcome;
+use futures::StreamExt;
+use futures::stream::FuturesOrdered;
 
 use super::failures::{Blame, Fault, estimated_limit};
 use super::false_returns::up_to_last_token;
@@ -35,7 +39,19 @@ struct FailedCalls {
     calls: Vec<Call>,
     /// How many leading calls could execute, if that is known.
     valid_prefix: Option<usize>,
+    /// How many of them failed when each was tried.
+    failures: usize,
 }
+
+impl FailedCalls {
+    /// Estimates how many of the `count` events come before the first bad call.
+    fn valid_events(&self, count: usize) -> usize {
+        count * self.valid_prefix.unwrap_or_default() / self.calls.len().max(1)
+    }
+}
+
+/// Attempts that have failed, by the number of events before them, and of their own.
+type KnownFailures = HashMap<(usize, usize), Box<FailedCalls>>;
 
 /// The events before the ones that are being tried. Each either failed alone, or gave the script nothing to do.
 #[derive(Default)]
@@ -102,14 +118,16 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         // and fails for `failing` events.
         let mut idle = 0;
         let mut failing: Option<(usize, Box<FailedCalls>)> = None;
-        let mut count = logs.len().min(self.max_size_after_reverts());
-        for _ in 0..MAX_RUNS {
+        let mut count = self.most_events(0);
+        let mut known = KnownFailures::new();
+        for runs_left in (0..MAX_RUNS).rev() {
             let open = logs.len() - passed.count;
-            let ran = match first.take() {
-                Some(ran) if count == logs.len() => ran,
-                _ => self.run_with(passed.count, count).await,
+            let attempt = match (known.remove(&(passed.count, count)), first.take()) {
+                (Some(failed_calls), _) => Attempt::Failed(failed_calls),
+                (None, Some(ran)) if count == logs.len() => self.attempt(session, passed, count, ran).await?,
+                (None, _) => self.attempt(session, passed, count, self.run_with(passed.count, count).await).await?,
             };
-            match self.attempt(session, passed, count, ran).await? {
+            match attempt {
                 Attempt::Built(built) => {
                     let passed = &*passed;
                     return self.within_fee_cap(*built, count, |count| self.with_first(session, passed, count)).await;
@@ -127,12 +145,16 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                 None => count = (2 * idle).min(open),
                 Some((fails, failed_calls)) if idle + 1 < fails => {
                     count = if idle == 0 { next_count(fails, &failed_calls) } else { idle.midpoint(fails) };
+                    if count == 1 && known.is_empty() && failed_calls.failures > 1 {
+                        let events = failed_calls.failures.min(open);
+                        known = Box::pin(self.look_ahead(session, passed.count, events, runs_left)).await;
+                    }
                     failing = Some((fails, failed_calls));
                 }
                 Some((fails, failed_calls)) => {
                     self.pass(session, passed, fails, *failed_calls).await?;
                     idle = 0;
-                    count = (logs.len() - passed.count).min(self.max_size_after_reverts());
+                    count = self.most_events(passed.count);
                     if count == 0 || self.skips_first() {
                         return Err(Failed::Nothing);
                     }
@@ -140,6 +162,44 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             }
         }
         Err(failing.map_or(Failed::Nothing, |(_, failed_calls)| failed_calls.fault.refusal.into()))
+    }
+
+    /// The number of events that the search tries first, after it has passed so many.
+    fn most_events(&self, passed: usize) -> usize {
+        (self.run.owed.logs.len() - passed).min(self.max_size_after_reverts())
+    }
+
+    /// Makes at once the attempts that the search makes in turn if the next `events` all fail: it tries each one alone, and
+    /// then the rest. At a distant endpoint, their round trips would together outlast the operation's validity.
+    ///
+    /// This does not change the result, because an attempt that fails here fails with the passed events' skip records too.
+    async fn look_ahead(&self, session: &Session, passed: usize, events: usize, runs: usize) -> KnownFailures {
+        let mut known = KnownFailures::new();
+        if !self.skips_failures() || self.skips_first() {
+            return known;
+        }
+        let pair = |index: usize| [(index, 1), (index + 1, self.most_events(index + 1))];
+        let mut parts = Vec::from_iter((passed..passed + events).flat_map(pair).filter(|(_, count)| *count > 0));
+        // The last rest may work, and then needs its skip records.
+        parts.pop_if(|(start, _)| *start == passed + events);
+        parts.dedup();
+        let mut attempts = FuturesOrdered::new();
+        for (start, count) in parts.into_iter().take(runs) {
+            let ran = self.run_with(start, count).await;
+            attempts.push_back(async move {
+                let before = PassedEvents { count: start, failed: Vec::new() };
+                (start, count, self.attempt(session, &before, count, ran).await)
+            });
+        }
+        // The search repeats an attempt with any other result, and reports its error.
+        while let Some((start, count, Ok(Attempt::Failed(failed_calls)))) = attempts.next().await {
+            let first_event_works = failed_calls.valid_events(count) > 0;
+            known.insert((start, count), failed_calls);
+            if first_event_works {
+                break;
+            }
+        }
+        known
     }
 
     /// The operation for `count` events after the passed ones.
@@ -207,7 +267,8 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             Outcome::NothingToDo => return Ok(Attempt::Idle),
             other => {
                 let fault = self.script_fault(&other).ok_or_else(|| outcome_failure(&other))?;
-                return Ok(Attempt::Failed(Box::new(FailedCalls { fault, calls: Vec::new(), valid_prefix: None })));
+                let failed_calls = FailedCalls { fault, calls: Vec::new(), valid_prefix: None, failures: 0 };
+                return Ok(Attempt::Failed(Box::new(failed_calls)));
             }
         };
         self.require_no_items(&calls)?;
@@ -215,11 +276,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if self.empty_work().spent.has_redeemed {
             calls.retain(|call| !redeems_grant(call));
         }
-        let (fault, valid_prefix) = match self.try_calls(session, passed, count, &calls, ran.reads).await? {
-            Ok(built) => return Ok(Attempt::Built(Box::new(built))),
-            Err(failed_calls) => failed_calls,
-        };
-        Ok(Attempt::Failed(Box::new(FailedCalls { fault, calls: self.own_calls(&calls).to_vec(), valid_prefix })))
+        self.try_calls(session, passed, count, &calls, ran.reads).await
     }
 
     /// The operation that only skips the passed events, because the script works for later ones.
@@ -241,7 +298,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         calls.len()
     }
 
-    /// The operation with these calls, or the fault and the number of calls before it.
+    /// Tries the calls for `count` events after the passed ones.
     async fn try_calls(
         &self,
         session: &Session,
@@ -249,14 +306,17 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         count: usize,
         calls: &[Call],
         reads: B256,
-    ) -> Result<Result<Built, (Fault, Option<usize>)>, Failed> {
+    ) -> Result<Attempt, Failed> {
         let own = self.own_calls(calls);
+        let failed = |fault, valid_prefix, failures| {
+            Attempt::Failed(Box::new(FailedCalls { fault, calls: own.to_vec(), valid_prefix, failures }))
+        };
         if self.skips_first() && !own.is_empty() {
-            return Ok(Err((Fault::reverted_on_chain(), Some(0))));
+            return Ok(failed(Fault::reverted_on_chain(), Some(0), 0));
         }
         let spent = match self.spend(session, &self.empty_work().spent, own) {
             Ok(spent) => spent,
-            Err(fault) => return Ok(Err((fault, Some(self.allowed_calls(session, own))))),
+            Err(fault) => return Ok(failed(fault, Some(self.allowed_calls(session, own)), 0)),
         };
         // An operation without calls proves nothing about the events that failed.
         let Some(skipped) = passed.skipped(!own.is_empty()) else { return Err(Failed::Nothing) };
@@ -272,31 +332,32 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             // `ItemMeter` lacks the account's own code, so the real dry run decides about a revert.
             Ok(built) => {
                 return Ok(match trials.returning_false(own, session.gas)? {
-                    Some((fault, index)) => Err((fault, Some(index))),
-                    None => Ok(built),
+                    Some((fault, index)) => failed(fault, Some(index), trials.failures()),
+                    None => Attempt::Built(Box::new(built)),
                 });
             }
             Err(Failed::Refused(refusal)) => refusal,
-            Err(failed) => return Err(failed),
+            Err(other) => return Err(other),
         };
         if !refusal.depends_on_calls() || (!may_divide && up_to_last_token(own).is_empty()) {
-            return Ok(Err((Fault::blocking_run(refusal), None)));
+            return Ok(failed(Fault::blocking_run(refusal), None, 0));
         }
         if !may_divide {
             trials = self.try_each(session, own).await?;
         }
-        let outcomes = trials.outcomes;
+        let outcomes = &trials.outcomes;
         let mut gas = 0;
         let mut fitting = 0;
         for outcome in outcomes.iter().take_while(|outcome| outcome.ok) {
             gas += outcome.gasUsed.saturating_to::<u64>();
             fitting += usize::from(estimated_limit(gas, fitting + 1) <= session.gas);
         }
-        Ok(Err(match outcomes.get(fitting).filter(|outcome| !outcome.ok) {
+        let (fault, valid_prefix) = match outcomes.get(fitting).filter(|outcome| !outcome.ok) {
             Some(outcome) => (Fault::from_outcome(outcome, &own[fitting..=fitting], session.gas), Some(fitting)),
             None if fitting < own.len() => (Fault::unproven(refusal, Failure::TooLarge), Some(fitting)),
             None => (Fault::blocking_run(refusal), None),
-        }))
+        };
+        Ok(failed(fault, valid_prefix, trials.failures()))
     }
 }
 
@@ -306,7 +367,7 @@ fn next_count(count: usize, failed_calls: &FailedCalls) -> usize {
     match failed_calls.valid_prefix {
         // With fewer calls than events, the first one may stand for many.
         Some(valid_prefix) if valid_prefix > 0 || calls >= count => {
-            (count * valid_prefix / calls.max(1)).clamp(1, count - 1)
+            failed_calls.valid_events(count).clamp(1, count - 1)
         }
         _ => reduced_count(count, &failed_calls.fault.refusal, 1),
     }

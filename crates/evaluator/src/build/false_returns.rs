@@ -19,6 +19,10 @@ pub(super) struct CallTrials {
 }
 
 impl CallTrials {
+    pub(super) fn failures(&self) -> usize {
+        self.outcomes.iter().filter(|outcome| !outcome.ok).count()
+    }
+
     /// The fault and the index of the first call that fails, if it returns `false`. After another failure, the later outcomes
     /// prove nothing. Fails if the endpoint's gas has left a token untried.
     pub(super) fn returning_false(&self, calls: &[Call], gas: u64) -> Result<Option<(Fault, usize)>, Failed> {
