@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ditto_chain::{Batcher, ContractsConfig};
+use ditto_protocol::Chain;
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::WorkflowId;
@@ -11,9 +12,10 @@ use ditto_runtime::stage::Deadline;
 use ditto_workflow::registry::Workflow;
 
 use crate::load::backlog::Backlog;
-use crate::load::byte_limit::{ByteLimit, Review, has_sequencer};
+use crate::load::byte_limit::{ByteLimit, Review};
 use crate::load::control::{Deferral, LoadControl, Permit};
 use crate::load::costs::{CostPermit, Costs};
+use crate::load::reports::Reports;
 use crate::load::sponsors::Sponsors;
 use crate::load::visits::Visits;
 use crate::pipeline::messages::{Due, SlotContext};
@@ -40,6 +42,7 @@ pub(crate) struct Budget {
     pub sponsors: Arc<Sponsors>,
     pub visits: Visits,
     pub backlog: Backlog,
+    pub reports: Arc<Reports>,
     pub in_flight: Arc<InFlight>,
 }
 
@@ -48,7 +51,7 @@ impl Budget {
     pub(crate) fn open(&self, context: &SlotContext) {
         self.measure_room(context);
         self.control.allow_waiting(context.slot, context.delay().waiting(), self.last_start(context));
-        if has_sequencer(&self.network) {
+        if Chain::has_sequencer(self.network.target_chain) {
             self.limit_bytes(context);
         }
     }
@@ -96,13 +99,13 @@ impl Budget {
         });
     }
 
-    /// Sets the slot's limit on bytes, and reviews the expired batches in the background for the next slot's.
+    /// Sets the slot's limit on bytes, and reviews the overdue batches in the background for the next slot's.
     fn limit_bytes(&self, context: &SlotContext) {
         let pin = context.head;
         let validity = self.network.validity_in(context.slot).saturating_mul(self.network.slot_seconds);
         context.bytes.get_or_init(|| self.byte_limit.at(&self.network, pin.timestamp, validity));
-        let expired = self.byte_limit.take_expired(pin.timestamp);
-        if expired.is_empty() {
+        let overdue = self.byte_limit.overdue(pin.timestamp);
+        if overdue.is_empty() {
             return;
         }
         let review = Review {
@@ -116,7 +119,7 @@ impl Budget {
         let byte_limit = self.byte_limit.clone();
         let until = context.votes_until;
         tokio::spawn(async move {
-            if let Some(Err(error)) = until.within(byte_limit.review(&expired, &review)).await {
+            if let Some(Err(error)) = until.within(byte_limit.review(&overdue, &review)).await {
                 tracing::debug!(%error, "cannot read whether batches have executed");
             }
         });

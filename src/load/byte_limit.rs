@@ -2,7 +2,7 @@
 //!
 //! A sequencer may accept a transaction above some compressed size, and then skip it with all later nonces until the
 //! submitter cancels it. That size changes while the rollup throttles, and no endpoint reports it. So every operator watches
-//! the batches that it approves. If one expires and the aggregator has cancelled a transaction meanwhile, the limit becomes
+//! the batches that it approves. If one is overdue and the aggregator has cancelled a transaction meanwhile, the limit becomes
 //! half of its size, and grows back after a pause.
 //!
 //! An operation above the limit is not proposed. If it was the cause, its workflow also waits for a time that doubles, so it
@@ -17,15 +17,17 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, U256};
 use ditto_chain::{Head, RpcError};
 use ditto_protocol::Chain;
-use ditto_protocol::network::{COMPRESSED_BATCH_BYTES, NetworkConfig, compressed_bytes, compressed_bytes_alone};
+use ditto_protocol::network::{
+    COMPRESSED_BATCH_BYTES, NetworkConfig, SMALL_BATCH_BYTES, compressed_bytes, compressed_bytes_alone,
+};
 use ditto_protocol::task::{ConsentTerms, Task, WorkflowId};
 use futures::future::try_join_all;
 use parking_lot::Mutex;
 
 pub(crate) use self::review::Review;
 
-/// An operation is always proposed if it fits a batch of this size. If it expires alone, its size is hardly the cause.
-const SMALL_BYTES: usize = 1_000;
+/// From this age of its pin on, a batch is reviewed in every slot. A submitter has cancelled a skipped one by then.
+const OVERDUE_SECONDS: u64 = 4;
 /// A submitter cancels a transaction when it expires, and a block shows that within this time.
 const CANCELLATION_SECONDS: u64 = 3;
 /// A lowered limit stays for this many validities. Then it doubles in each further one.
@@ -34,11 +36,6 @@ const PAUSE_VALIDITIES: u64 = 4;
 const LONGEST_WAIT_SECONDS: u64 = 86_400;
 /// Most batches that are watched, and most workflows that wait: more than a chain includes within a validity.
 const MAX_RECORDS: usize = 4_096;
-
-/// Whether a chain has a sequencer. A local chain counts too, because it stands in for any.
-pub(crate) fn has_sequencer(network: &NetworkConfig) -> bool {
-    Chain::by_id(network.target_chain).is_some_and(|chain| chain.data_price.is_some() || chain.is_local())
-}
 
 /// What a slot's batches may contain.
 #[derive(Debug)]
@@ -56,7 +53,7 @@ impl SlotBytes {
 
     pub(crate) fn allows(&self, task: &Task) -> bool {
         let bytes = compressed_bytes_alone(&task.op.call_data);
-        bytes <= SMALL_BYTES || (bytes <= self.limit && !self.waiting.contains(&task.occurrence.workflow))
+        bytes <= SMALL_BATCH_BYTES || (bytes <= self.limit && !self.waiting.contains(&task.occurrence.workflow))
     }
 }
 
@@ -121,7 +118,7 @@ impl ByteLimit {
         };
         let bytes = COMPRESSED_BATCH_BYTES + sizes.iter().sum::<usize>();
         let mut state = self.0.lock();
-        if (tasks.len() > 1 || bytes > SMALL_BYTES) && state.approved.len() < MAX_RECORDS {
+        if (tasks.len() > 1 || bytes > SMALL_BATCH_BYTES) && state.approved.len() < MAX_RECORDS {
             let ConsentTerms { valid_after, valid_until, .. } = task.terms;
             let pin = BlockNumHash::new(pin.number, pin.hash);
             state.approved.push(Batch { bytes, pin, valid_after, valid_until, largest });
@@ -137,24 +134,27 @@ impl ByteLimit {
         SlotBytes { waiting: waiting.collect(), ..SlotBytes::new(chain_limit.min(state.limit(time, validity))) }
     }
 
-    /// Removes the batches that have expired by this time, and returns them, the largest first. Those from before the limit
-    /// was last lowered are left out, because they may only have waited behind the batch that caused that.
-    pub(crate) fn take_expired(&self, time: u64) -> Vec<Batch> {
+    /// The batches that are overdue at this time, the largest first. Expired ones are returned for the last time. Those from
+    /// before the limit was last lowered are left out, because they may only have waited behind the batch that caused that.
+    pub(crate) fn overdue(&self, time: u64) -> Vec<Batch> {
         let mut state = self.0.lock();
         let since = state.lowered.map_or(0, |lowered| lowered.time + 1);
-        let mut expired: Vec<Batch> =
-            state.approved.extract_if(.., |batch| batch.valid_until + CANCELLATION_SECONDS <= time).collect();
-        expired.retain(|batch| batch.valid_after >= since);
-        expired.sort_by_key(|batch| Reverse(batch.bytes));
-        expired
+        state.approved.retain(|batch| batch.valid_after >= since);
+        let mut overdue = state.approved.clone();
+        overdue.retain(|batch| batch.valid_after + OVERDUE_SECONDS <= time);
+        overdue.sort_by_key(|batch| Reverse(batch.bytes));
+        state.approved.retain(|batch| time < batch.valid_until + CANCELLATION_SECONDS);
+        overdue
     }
 
     /// Reads which of these batches have executed, and lowers the limit if the largest has not.
-    pub(crate) async fn review(&self, expired: &[Batch], review: &Review) -> Result<(), RpcError> {
-        let Some((largest, others)) = expired.split_first() else { return Ok(()) };
+    pub(crate) async fn review(&self, overdue: &[Batch], review: &Review) -> Result<(), RpcError> {
+        let Some((largest, others)) = overdue.split_first() else { return Ok(()) };
         let time = review.pin.timestamp;
         if review.has_executed(largest).await? {
-            self.0.lock().include(largest, time, review.validity);
+            let mut state = self.0.lock();
+            state.include(largest, time);
+            state.forget_overdue(time);
             return Ok(());
         }
         if review.is_full || !review.has_cancelled_since(largest.pin).await? {
@@ -163,9 +163,10 @@ impl ByteLimit {
         let executed = try_join_all(others.iter().map(|batch| review.has_executed(batch))).await?;
         let mut state = self.0.lock();
         for (batch, _) in others.iter().zip(executed).filter(|(_, has_executed)| *has_executed) {
-            state.include(batch, time, review.validity);
+            state.include(batch, time);
         }
         state.expire(largest, time, review.validity);
+        state.forget_overdue(time);
         Ok(())
     }
 }
@@ -178,13 +179,17 @@ impl State {
         lowered.bytes.saturating_mul(2_usize.saturating_pow(doublings.try_into().unwrap_or(u32::MAX)))
     }
 
-    /// The size of the largest batch that was seen to execute within a validity.
-    fn included(&self, time: u64, validity: u64) -> usize {
-        self.included.filter(|included| time <= included.time + validity).map_or(0, |included| included.bytes)
+    fn forget_overdue(&mut self, time: u64) {
+        self.approved.retain(|batch| time < batch.valid_after + OVERDUE_SECONDS);
     }
 
-    fn include(&mut self, batch: &Batch, time: u64, validity: u64) {
-        if batch.bytes >= self.included(time, validity) {
+    /// The size of the largest batch that was seen to execute since this time.
+    fn included_since(&self, time: u64) -> usize {
+        self.included.filter(|included| included.time >= time).map_or(0, |included| included.bytes)
+    }
+
+    fn include(&mut self, batch: &Batch, time: u64) {
+        if batch.bytes >= self.included_since(time.saturating_sub(OVERDUE_SECONDS)) {
             self.included = Some(Observation { bytes: batch.bytes, time });
         }
         let Operation { workflow, bytes, .. } = batch.largest;
@@ -195,15 +200,15 @@ impl State {
 
     /// Records a batch that a sequencer may have skipped.
     fn expire(&mut self, batch: &Batch, time: u64, validity: u64) {
-        let included = self.included(time, validity);
+        let included = self.included_since(batch.valid_after);
         let is_outdated = self.lowered.is_some_and(|lowered| batch.valid_after <= lowered.time);
         if is_outdated || batch.bytes <= included {
             return;
         }
         let limit = included.max(self.limit(time, validity).min(batch.bytes / 2));
         self.lowered = Some(Observation { bytes: limit, time });
-        tracing::warn!(bytes = batch.bytes, limit, "a batch has expired; proposing smaller ones for a while");
-        if batch.largest.bytes <= limit.max(SMALL_BYTES) {
+        tracing::warn!(bytes = batch.bytes, limit, "a batch was not included; proposing smaller ones for a while");
+        if batch.largest.bytes <= limit.max(SMALL_BATCH_BYTES) {
             return;
         }
         self.waiting.retain(|_, wait| time < wait.until + LONGEST_WAIT_SECONDS);

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use ditto_chain::{Rpc, is_congested, is_waiting_for_rate, round_trip};
+use ditto_chain::{Rpc, is_congested, round_trip};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_runtime::stage::Deadline;
@@ -16,6 +16,7 @@ use tokio::sync::{Notify, oneshot, watch};
 
 use crate::load::resource::{Machine, Resource, Usage};
 use crate::load::room::Room;
+use crate::load::speed::Speed;
 use crate::slot_state::delay::OPEN_SLOTS;
 
 /// The outcome of an occurrence that is deferred for lack of time.
@@ -34,8 +35,8 @@ const OVERLOADED_SLOTS: Slot = 8;
 const ROUND_TRIPS: u32 = 8;
 /// The time of a run is averaged over about this many, so that a slow script changes it little.
 const AVERAGED_RUNS: u32 = 16;
-/// Pause between two checks whether requests still wait for the endpoint's rate.
-const RATE_POLL: Duration = Duration::from_millis(10);
+/// The speed is averaged over about this many slots of waiting.
+const SPEED_SLOTS: u32 = 2;
 
 /// Counts occurrences that are deferred for lack of time.
 pub fn count_deferred(count: usize) {
@@ -84,6 +85,7 @@ struct State {
     /// When the newest slot's runs arrived.
     since: Option<Instant>,
     slots: BTreeMap<Slot, SlotState>,
+    speed: Speed,
 }
 
 #[derive(Debug, Default)]
@@ -311,15 +313,19 @@ impl LoadControl {
     /// Waits for its turn and for every resource, and then counts the run as begun.
     async fn enter(self: &Arc<Self>, slot: Slot, occurrence: Occurrence, until: Deadline) -> Result<Permit, Deferral> {
         let _turn = self.queue.lock().await;
+        let mut waited = Duration::ZERO;
         while let Some(resource) = self.machine.lacks(self.usage(slot, occurrence)?) {
             let began = Instant::now();
-            let pause = if resource == Resource::Endpoint { RATE_POLL } else { self.slot };
-            // The resources are checked again, whether a run has ended or the pause has passed.
-            drop(tokio::time::timeout(pause, self.released.notified()).await);
+            // The resources are checked again, whether a run has ended or a slot has passed.
+            drop(tokio::time::timeout(self.slot, self.released.notified()).await);
             *self.state.lock().slot(slot).waited.entry(resource).or_default() += began.elapsed();
+            if resource != Resource::BlockSpace {
+                waited += began.elapsed();
+            }
         }
         let latency = self.request_latency();
         let mut state = self.state.lock();
+        state.speed.record(Instant::now(), waited, SPEED_SLOTS * self.slot);
         state.runs += 1;
         if !latency.is_zero() {
             state.travelling += 1;
@@ -336,8 +342,18 @@ impl LoadControl {
         ROUND_TRIPS * self.endpoint.as_deref().map_or(Duration::ZERO, round_trip)
     }
 
+    /// The runs that this machine begins in a second: infinite if none has had to wait recently, and `None` if it is idle.
+    pub(crate) fn speed(&self) -> Option<f64> {
+        self.state.lock().speed.per_second(Instant::now(), OVERLOADED_SLOTS as u32 * self.slot)
+    }
+
+    /// The runs of a slot that have begun.
+    pub(crate) fn begun(&self, slot: Slot) -> usize {
+        self.state.lock().slots.get(&slot).map_or(0, |slot_state| slot_state.begun)
+    }
+
     /// The time that recent runs have taken, with their requests and their waits in queues.
-    pub(super) fn run_time(&self) -> Duration {
+    pub(crate) fn run_time(&self) -> Duration {
         self.state.lock().run_time
     }
 
@@ -360,7 +376,6 @@ impl LoadControl {
             travelling: state.travelling,
             latency,
             draining: state.draining(self.slot / QUEUE_SLOT_DIVISOR, self.slot),
-            is_waiting_for_rate: self.endpoint.as_deref().is_some_and(is_waiting_for_rate),
             is_congested: self.endpoint.as_deref().is_some_and(is_congested),
             operations: limited.map_or(0, |slot_state| slot_state.begun.saturating_sub(slot_state.ended)),
             room,

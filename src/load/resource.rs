@@ -59,7 +59,6 @@ pub(super) struct Usage {
     pub latency: Duration,
     /// The runs that the machine finishes in the time for which a run may queue.
     pub draining: usize,
-    pub is_waiting_for_rate: bool,
     /// Whether recent requests have queued at the endpoint.
     pub is_congested: bool,
     /// The operations that the slot's runs in progress may add.
@@ -81,7 +80,6 @@ impl Machine {
         let limits = [
             (Resource::BlockSpace, usage.operations >= usage.room.max(BASE_OF_ROOM)),
             (Resource::Processor, usage.computing >= self.processors.saturating_mul(COMPUTING_PER_PROCESSOR)),
-            (Resource::Endpoint, usage.is_waiting_for_rate && usage.runs >= BASE),
             (queued_at, queued >= BASE + usage.draining),
             (Resource::Memory, usage.runs >= self.runs || usage.scripts >= self.scripts),
         ];
@@ -106,7 +104,6 @@ mod tests {
         assert_eq!(lacks(Usage { runs: 450, travelling: 450, ..waiting }), Some(Resource::Processor));
         assert_eq!(lacks(Usage { runs: 512, draining: 500, ..waiting }), Some(Resource::Memory));
         assert_eq!(lacks(Usage { scripts: 128, ..waiting }), Some(Resource::Memory));
-        assert_eq!(lacks(Usage { is_waiting_for_rate: true, ..waiting }), Some(Resource::Endpoint));
         assert_eq!(lacks(Usage { room: 300, ..waiting }), Some(Resource::BlockSpace));
     }
 }

@@ -84,6 +84,7 @@ impl Joined {
             network.subscribe(Topic::Internal);
         }
         network.subscribe(Topic::Feeds);
+        network.subscribe(Topic::Reports);
         Ok(Self { network, events, set_changed })
     }
 }

@@ -9,7 +9,7 @@ use ditto_chain::bindings::item_meter::ItemMeter;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_chain::{
-    Batcher, ContractsConfig, Head, Rpc, RpcError, StoragePrice, is_waiting_for_rate, round_trip, routine_read,
+    Batcher, ContractsConfig, Head, Rpc, RpcError, StoragePrice, is_throttled, round_trip, routine_read,
 };
 use ditto_evaluator::{Evaluation, Evaluator, Pricing, Ran, Run, Simulator};
 use ditto_protocol::Chain;
@@ -212,7 +212,7 @@ async fn read_policy(node: Batcher, registry: Address, hash: B256, block: B256) 
     let call = WorkflowRegistry::policyOfCall { policyHash: hash };
     // Running this call locally takes five round trips to load state that no other call needs, so a remote node runs
     // it. Under a rate limit the local call is still better, because loads share their requests.
-    let asks_node = round_trip(node.rpc()) >= REMOTE && !is_waiting_for_rate(node.rpc());
+    let asks_node = round_trip(node.rpc()) >= REMOTE && !is_throttled(node.rpc());
     let answer = if asks_node {
         node.call_at_node(registry, &call, block).await
     } else {

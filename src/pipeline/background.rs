@@ -91,6 +91,7 @@ pub(super) fn start_plan_helpers(pipeline: &mut Pipeline, planner: Planner) {
     pipeline.source("queue_proposed_runs", |stopping| plan::evaluate_proposed(stage.clone(), proposed, stopping));
     pipeline.source("find_runs", |stopping| plan::find_runs(stage.clone(), open_slots, stopping));
     pipeline.source("begin_runs", |stopping| plan::begin_runs(stage.clone(), stopping));
+    pipeline.source("report_runs", |stopping| plan::report_runs(stage.clone(), stopping));
     pipeline.source("plan_ahead", |stopping| plan::plan_ahead(stage, stopping));
 }
 
@@ -170,6 +171,7 @@ pub(super) fn start_gossip(pipeline: &mut Pipeline, wiring: &Wiring, queues: Gos
     let router = Router {
         transport: wiring.transport.clone(),
         sets: wiring.admitted.clone(),
+        reports: wiring.budget.reports.clone(),
         judge,
         collectors,
         standby: feed,

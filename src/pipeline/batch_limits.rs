@@ -1,5 +1,6 @@
 //! What one batch can hold. Performers fill batches up to these limits, and attesters check that they did.
 
+use ditto_protocol::Chain;
 use ditto_protocol::FeeCap;
 use ditto_protocol::network::{
     COMPRESSED_BATCH_BYTES, NetworkConfig, batched_gas, compressed_bytes, largest_transaction,
@@ -8,7 +9,6 @@ use ditto_protocol::proposal::MAX_TASKS;
 use ditto_protocol::task::Task;
 
 use super::messages::SlotContext;
-use crate::load::byte_limit::has_sequencer;
 
 /// The encoded sizes of a message's parts, rounded up. A task's excludes its call data and inputs.
 const TASK_BYTES: usize = 320;
@@ -61,7 +61,8 @@ impl Load {
     pub fn with(self, rules: &NetworkConfig, task: &Task) -> Self {
         let inputs: usize = task.inputs.iter().map(|input| input.len()).sum();
         let message_bytes = TASK_BYTES + task.op.call_data.len() + inputs + OBSERVATION_BYTES * task.evidence.len();
-        let compressed_bytes = if has_sequencer(rules) { compressed_bytes(&task.op.call_data) } else { 0 };
+        let compressed_bytes =
+            if Chain::has_sequencer(rules.target_chain) { compressed_bytes(&task.op.call_data) } else { 0 };
         Self {
             tasks: self.tasks + 1,
             batched_gas: self.batched_gas.saturating_add(batched_gas(task)),

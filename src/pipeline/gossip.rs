@@ -14,6 +14,7 @@ use tokio_util::sync::CancellationToken;
 use crate::duties::stake;
 use crate::duties::standby::Feed;
 use crate::feeds::Feeds;
+use crate::load::reports::Reports;
 use crate::pipeline::messages::{JudgeInput, ValueInput};
 
 /// Sends each of the network's events to the part that handles it.
@@ -22,6 +23,8 @@ pub(crate) struct Router {
     pub transport: Arc<dyn Transport>,
     /// The operators whose votes are forwarded.
     pub sets: AcceptedSets,
+    /// Gets the attesters' reports.
+    pub reports: Arc<Reports>,
     /// Gets proposals, and requests for votes in parts.
     pub judge: Outbox<JudgeInput>,
     /// Gets the address of each collector that connects, so that the open votes are sent to it again.
@@ -74,6 +77,9 @@ impl Router {
             }
             Event::Gossip { topic: Topic::Feeds, bytes, token, .. } => {
                 self.values.offer_now(ValueInput::Gossiped { bytes, token }, Deadline::none());
+            }
+            Event::Gossip { topic: Topic::Reports, bytes, role, token, .. } => {
+                self.transport.report(token, self.reports.hear(&bytes, role));
             }
             Event::Vote { bytes, from, role, reply } => self.standby.direct(bytes, from, role, reply),
             // The network logs both events itself.
@@ -161,9 +167,11 @@ mod tests {
     use ditto_core::telemetry::measured;
     use ditto_p2p::{NullTransport, Role};
     use ditto_protocol::bls::SecretKey;
+    use ditto_protocol::clock::{SlotClock, SlotSchedule};
     use ditto_protocol::operators::{Member, OperatorSet};
     use ditto_protocol::verdict::VerdictVector;
     use ditto_runtime::stage::{Pipeline, StageConfig};
+    use ditto_testing::ManualClock;
     use std::time::Duration;
 
     #[test]
@@ -190,7 +198,7 @@ mod tests {
         let undecodable = || measured("ditto_operator_undecodable_total", &[]);
         let before = undecodable();
         let (events, listening) = mpsc::channel(8);
-        for topic in [Topic::Proposals, Topic::Splits, Topic::Internal] {
+        for topic in [Topic::Proposals, Topic::Splits, Topic::Internal, Topic::Reports] {
             let (from, token) = (PeerId::random(), MessageToken::detached());
             events
                 .send(Event::Gossip { topic, bytes: vec![7; 9], from, role: Role::Operator([1; 20]), token })
@@ -204,9 +212,11 @@ mod tests {
         let nowhere = Arc::new(NullTransport::default());
         let (collectors, _) = mpsc::channel(1);
         let (values, _unverified) = pipeline.queue("feeds", &StageConfig::waiting(2, 1));
+        let clock = SlotClock::new(SlotSchedule { genesis_seconds: 0, slot_seconds: 1 }, ManualClock::at(0));
         let router = Router {
             transport: nowhere.clone(),
             sets: AcceptedSets::new(),
+            reports: Arc::new(Reports::new(nowhere.clone(), clock)),
             judge,
             collectors,
             standby: Feed::none(),
@@ -215,7 +225,7 @@ mod tests {
             feeds: Arc::default(),
         };
         router.run(listening, CancellationToken::new()).await;
-        assert_eq!(nowhere.reported(), [Acceptance::Reject; 3]);
+        assert_eq!(nowhere.reported(), [Acceptance::Reject; 4]);
         assert!(undecodable() >= before + 3.0);
     }
 }

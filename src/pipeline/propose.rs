@@ -3,8 +3,8 @@
 //! The elected performer proposes as soon as every due occurrence has been simulated, or at the cut-off. Rank r
 //! waits r delays longer, and then proposes those of its own results that nobody has proposed: all of them if the
 //! earlier ranks are silent, otherwise those that were not ready in time. An operator makes one proposal per slot,
-//! ever, because two would be a fault. Together the ranks propose no more than the [chain's room](crate::load::room).
-//! Every rank leaves out the operations that would revert behind others ([`sequence`]). Occurrences in no proposal are
+//! ever, because two would be a fault. Together the ranks propose no more than the [chain's room](crate::load::room),
+//! and than [a quorum can check](crate::load::reports). Every rank leaves out the operations that would revert behind others ([`sequence`]). Occurrences in no proposal are
 //! attempted again.
 
 mod batches;
@@ -34,6 +34,7 @@ use self::batches::{Cutter, OwnTask};
 use self::prices::Prices;
 use self::selection::Selection;
 use self::sequence::Sequencer;
+use crate::load::reports::Reports;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::messages::{JudgeInput, LocalResult, Note, ProposeInput, SlotContext};
@@ -86,6 +87,8 @@ pub struct Propose {
     pub judge: Outbox<JudgeInput>,
     /// The operations that may execute before a proposal.
     pub(super) in_flight: Arc<InFlight>,
+    /// Limits proposals to what a quorum can check.
+    pub(super) reports: Arc<Reports>,
     /// `None` without a chain, in tests.
     pub(super) sequencer: Option<Sequencer>,
     /// Open slots.
@@ -327,6 +330,7 @@ impl Propose {
             seen: &open.covered,
             in_flight: &self.in_flight,
             attempt_every,
+            checkable: self.reports.checkable(context),
         };
         let tasks = selection.candidates();
         let candidates = tasks.len();

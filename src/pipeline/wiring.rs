@@ -31,6 +31,7 @@ use crate::load::backlog::Backlog;
 use crate::load::budget::Budget;
 use crate::load::control::LoadControl;
 use crate::load::costs::Costs;
+use crate::load::reports::Reports;
 use crate::load::resource::Machine;
 use crate::load::visits::Visits;
 use crate::observe::slot_stats::SlotStats;
@@ -69,7 +70,7 @@ pub(super) struct Wiring {
     pub admitted: AcceptedSets,
     /// The votes that were cast and may still count.
     pub sent: Sent,
-    budget: Arc<Budget>,
+    pub budget: Arc<Budget>,
     journal: Journal,
     sandbox: Arc<dyn Runs>,
     set_changed: Arc<Notify>,
@@ -119,6 +120,7 @@ impl Wiring {
             sponsors: Arc::default(),
             visits: Visits::new(config.watchers.awake_per_second.get().saturating_mul(network.slot_seconds as usize)),
             backlog: Backlog::default(),
+            reports: Arc::new(Reports::new(transport.clone(), clock.clone())),
             in_flight: deps.turns.clone(),
         });
         Self {
@@ -280,6 +282,7 @@ impl Wiring {
             journal: self.journal.clone(),
             judge: judge.feedback(),
             in_flight: self.in_flight.clone(),
+            reports: self.budget.reports.clone(),
             sequencer: Some(Sequencer {
                 node: self.target.clone(),
                 dry_runs: self.operations.clone(),

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use alloy::primitives::{B256, Bytes, U256};
 use ditto_chain::Head;
 use ditto_protocol::clock::Slot;
-use ditto_protocol::committee::Eligibility;
+use ditto_protocol::committee::{Electorate, Eligibility};
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::paymaster::Payer;
 use ditto_protocol::proposal::Pin;
@@ -55,6 +55,8 @@ pub struct SlotContext {
     pub own_rank: Option<usize>,
     /// This operator's index in the set, if it is a member.
     pub own_index: Option<usize>,
+    /// The weights of the members' votes. `None` for a slot that is only run again.
+    pub electorate: Option<Electorate>,
     /// Whether its votes count in this slot, and why not.
     pub own_eligibility: Eligibility,
     /// The funds of accounts and paymasters at the pin, in wei, as far as they are known.
@@ -159,6 +161,7 @@ impl SlotContext {
             ranks: Vec::new(),
             own_rank: None,
             own_index: None,
+            electorate: None,
             own_eligibility: Eligibility::Attests,
             funds: Mutex::default(),
             room: Arc::default(),

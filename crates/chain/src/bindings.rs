@@ -100,6 +100,10 @@ pub mod call_meter {
     );
 }
 
+pub mod call_each {
+    alloy::sol!(CallEach, "../../abi/CallEach.json");
+}
+
 pub mod item_meter {
     alloy::sol!(
         #[derive(Debug, PartialEq, Eq)]

@@ -51,7 +51,7 @@ const SLOW_AFTER: Duration = Duration::from_millis(500);
 const PROBE_TIMEOUT: Duration = Duration::from_millis(250);
 /// From this round trip on, waiting batches are merged. A nearer endpoint answers a slot's batches one by one, which
 /// keeps slow calls apart from the others.
-const MERGING_FROM: Duration = Duration::from_millis(200);
+const MERGING_FROM: Duration = Duration::from_millis(25);
 /// The address whose balance is requested then.
 const PROBE_ADDRESS: Address = Address::repeat_byte(0xff);
 

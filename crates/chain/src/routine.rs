@@ -15,13 +15,12 @@ use serde_json::value::to_raw_value;
 use serde_json::{Map, json};
 use tokio::sync::oneshot;
 
+use crate::bindings::call_each::CallEach;
 use crate::endpoint::Endpoint;
 use crate::reading::{ContractCall, Reading};
 use crate::request::decode;
 use crate::state_calls::call_with_overrides;
 use crate::{Answer, Request, Rpc, RpcError};
-
-alloy::sol!(CallEach, "../../abi/CallEach.json");
 
 /// An unused address for `CallEach`.
 const CALLER: Address = address!("d177000000000000000000000000000000000006");
@@ -30,8 +29,8 @@ const PAUSE: Duration = Duration::from_millis(1);
 
 /// The answers to routine reads, in their order. Each equals that to [`Request::call`].
 pub async fn routine_reads(rpc: &Arc<Rpc>, calls: Vec<ContractCall>, block: B256) -> Vec<Answer> {
-    // A simulated chain runs no code. An endpoint with false state may be the one that would answer.
-    if calls.is_empty() || rpc.mock_transport.is_some() || rpc.endpoints().iter().any(Endpoint::has_false_state) {
+    // An endpoint with false state may be the one that would answer.
+    if calls.is_empty() || rpc.endpoints().iter().any(Endpoint::has_false_state) {
         return separately(rpc, &calls, block).await;
     }
     let count = calls.len();

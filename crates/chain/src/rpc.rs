@@ -78,10 +78,10 @@ pub fn round_trip(rpc: &Rpc) -> Duration {
     next(&rpc.endpoints(), None, &[]).map_or(Duration::ZERO, |(endpoint, _)| endpoint.round_trip())
 }
 
-/// Whether a batch is waiting for that endpoint's rate limit.
+/// Whether recent batches have waited for that endpoint's rate limit.
 #[must_use]
-pub fn is_waiting_for_rate(rpc: &Rpc) -> bool {
-    next(&rpc.endpoints(), None, &[]).is_some_and(|(endpoint, _)| endpoint.is_waiting_for_rate())
+pub fn is_throttled(rpc: &Rpc) -> bool {
+    next(&rpc.endpoints(), None, &[]).is_some_and(|(endpoint, _)| endpoint.is_throttled())
 }
 
 /// Whether recent batches have waited for that endpoint's rate limit, or queued at its node.

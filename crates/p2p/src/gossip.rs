@@ -24,7 +24,7 @@ use tokio::sync::mpsc;
 use super::auth::Realm;
 use super::config::P2pConfig;
 use ditto_protocol::task::MAX_INPUT_BYTES;
-use ditto_protocol::wire::{MAX_SPLIT_BYTES, MAX_VOTE_BYTES};
+use ditto_protocol::wire::{MAX_SPLIT_BYTES, MAX_VOTE_BYTES, REPORT_BYTES};
 
 pub(super) type Gossip = gossipsub::Behaviour<IdentityTransform, WhitelistSubscriptionFilter>;
 
@@ -62,13 +62,15 @@ pub enum Topic {
     Internal,
     /// Signed values from outside the chain, each after the id of its feed. Only operators subscribe to it.
     Feeds,
+    /// Attesters' reports of how many runs they can check. Only operators subscribe to it.
+    Reports,
 }
 
 /// An upper bound on the size of a vote on an internal message.
 const MAX_INTERNAL_BYTES: usize = 256;
 
 impl Topic {
-    pub const ALL: [Self; 5] = [Self::Proposals, Self::Votes, Self::Splits, Self::Internal, Self::Feeds];
+    pub const ALL: [Self; 6] = [Self::Proposals, Self::Votes, Self::Splits, Self::Internal, Self::Feeds, Self::Reports];
     /// The topics to which every node subscribes.
     const BASIC: [Self; 3] = [Self::Proposals, Self::Votes, Self::Splits];
 
@@ -86,6 +88,7 @@ impl Topic {
             Self::Splits => MAX_SPLIT_BYTES.min(max_message_bytes),
             Self::Internal => MAX_INTERNAL_BYTES.min(max_message_bytes),
             Self::Feeds => (B256::len_bytes() + MAX_INPUT_BYTES).min(max_message_bytes),
+            Self::Reports => REPORT_BYTES,
         }
     }
 

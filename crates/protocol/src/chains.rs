@@ -271,6 +271,12 @@ impl Chain {
     pub fn is_local(&self) -> bool {
         self.id == ANVIL.id
     }
+
+    /// Whether the chain with this id has a sequencer. A local chain counts too, because it stands in for any.
+    #[must_use]
+    pub fn has_sequencer(id: u64) -> bool {
+        Self::by_id(id).is_some_and(|chain| chain.data_price.is_some() || chain.is_local())
+    }
 }
 
 #[cfg(test)]

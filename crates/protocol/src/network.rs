@@ -18,7 +18,9 @@ use alloy_core::primitives::{Address, B256, keccak256};
 use parking_lot::RwLock;
 use serde::{Deserialize, Serialize};
 
-pub use self::batch_bytes::{COMPRESSED_BATCH_BYTES, compressed_bytes, compressed_bytes_alone, largest_transaction};
+pub use self::batch_bytes::{
+    COMPRESSED_BATCH_BYTES, SMALL_BATCH_BYTES, compressed_bytes, compressed_bytes_alone, largest_transaction,
+};
 pub use self::batch_gas::{batched_gas, gas_excess};
 pub use self::changes::{
     ChainChange, Change, Changes, added_chains, adopt_founding_chains, announced_chains, knows_rules, reads_chain,

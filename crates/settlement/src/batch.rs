@@ -181,6 +181,11 @@ impl Certified {
         tasks.filter(|(_, verdict)| **verdict == Verdict::Approve).map(|(task, _)| &task.op)
     }
 
+    /// The lowest tip of those operations, in wei per gas.
+    pub(crate) fn operations_tip(&self) -> u128 {
+        self.approved_operations().map(|op| op.max_priority_fee).min().unwrap_or_default()
+    }
+
     #[must_use]
     pub fn id(&self) -> PartId {
         PartId { batch: self.batch.id, part: self.part }

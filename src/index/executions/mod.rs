@@ -26,7 +26,7 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::EntryPoint::getNonceCall;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::predecessorCall;
-use ditto_chain::{Batcher, ContractsConfig, RpcError};
+use ditto_chain::{Batcher, ContractsConfig, RpcError, is_throttled};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{Region, WorkflowId};
@@ -55,6 +55,8 @@ use trailers::Trailers;
 const WAIT_PERCENT: u64 = 50;
 /// With a remote endpoint, it also waits for the slot's allowance for waiting, divided by this number.
 const WAITING_PARTS: u32 = 4;
+/// An index that is at most this many blocks behind will soon have caught up.
+const NEAR_BLOCKS: u64 = 64;
 
 /// Where executions and events are indexed from, stored and reported.
 #[derive(Default)]
@@ -264,7 +266,7 @@ impl Executions {
         let is_complete = |record: &Record| {
             record.next == next && (was_always_serial || record.is_seeded) && !(record.is_partial && needs.count)
         };
-        if let Some(record) = self.wait_for_record(key, is_complete, context).await {
+        if let Some(record) = self.wait_for_record(key, is_complete, context).await? {
             return Ok(record);
         }
         let word_start = |slot: Slot| slot - slot % WORD_SLOTS;
@@ -319,12 +321,13 @@ impl Executions {
     }
 
     /// Waits for the index to have a complete record. `None` if it finishes with the slot's pin without one, or takes too long.
+    /// Fails if the workflow is better left to a later slot.
     async fn wait_for_record(
         &self,
         key: Key,
         is_complete: impl Fn(&Record) -> bool,
         context: &SlotContext,
-    ) -> Option<Record> {
+    ) -> Result<Option<Record>, Unknown> {
         let mut index = self.index.subscribe();
         let mut complete = None;
         let includes_pin = |block| self.node.rpc().descends(block, pin(context)) == Some(true);
@@ -333,9 +336,13 @@ impl Executions {
             complete.is_some() || index.finished.is_some_and(includes_pin)
         });
         let usual = Duration::from_millis(self.network.slot_seconds * 10 * WAIT_PERCENT);
-        // After a timeout, `complete` is `None`.
-        drop(tokio::time::timeout(usual + context.delay().waiting() / WAITING_PARTS, indexed).await);
-        complete
+        let is_late = tokio::time::timeout(usual + context.delay().waiting() / WAITING_PARTS, indexed).await.is_err();
+        // At a rate limit, the bitmap's requests for each workflow would delay the index further.
+        let is_near = self.index.borrow().tip().is_some_and(|tip| tip.number + NEAR_BLOCKS >= context.head.number);
+        if is_late && is_near && is_throttled(self.node.rpc()) {
+            return Err(Unknown);
+        }
+        Ok(complete)
     }
 
     /// A lane's record, if the index is on the same chain as the slot's pin. It may be before or after the pin, because on

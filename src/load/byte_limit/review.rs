@@ -1,4 +1,4 @@
-//! Reads what became of an expired batch.
+//! Reads what became of an overdue batch.
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, U64};

@@ -33,7 +33,7 @@ fn small_tasks(count: u64, proposed: u64) -> Vec<Task> {
 /// Approves a batch, and returns it when it has expired; `None` if it does not count.
 fn expired(limit: &ByteLimit, tasks: &[Task]) -> Option<Batch> {
     limit.approved(&Vec::from_iter(tasks), SlotContext::bare(1).head);
-    limit.take_expired(tasks[0].terms.valid_until + CANCELLATION_SECONDS).pop()
+    limit.overdue(tasks[0].terms.valid_until + CANCELLATION_SECONDS).pop()
 }
 
 /// Lets a sequencer skip a batch, and returns its size.
@@ -72,7 +72,7 @@ fn another_performer_s_large_batch_does_not_raise_the_limit() {
 fn a_batch_is_not_too_large_if_one_of_its_size_has_just_executed() {
     let limit = ByteLimit::default();
     let executed = expired(&limit, &small_tasks(20, 99)).unwrap();
-    limit.0.lock().include(&executed, 109, VALIDITY);
+    limit.0.lock().include(&executed, 109);
     expire(&limit, &small_tasks(20, 100));
     assert_eq!(limit.at(&base(), 110, VALIDITY).limit, 20_000);
 }
@@ -91,7 +91,7 @@ fn a_call_that_is_never_included_is_tried_ever_more_rarely_and_small_ones_always
             expire(&limit, &[task(1, 10_000, time)]);
             // A smaller operation that executes does not end its wait.
             let smaller = expired(&limit, &[task(1, 1_100, time + 11)]).unwrap();
-            limit.0.lock().include(&smaller, time, VALIDITY);
+            limit.0.lock().include(&smaller, time);
         }
         time += VALIDITY;
     }

@@ -20,9 +20,8 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use alloy::primitives::{Address, B256, U256};
-use alloy::sol_types::SolCall;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
-use ditto_chain::{Head, Heads, Request, Rpc, RpcError};
+use ditto_chain::{Head, Heads, Rpc, RpcError, routine_calls};
 use ditto_core::telemetry::spans;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_p2p::{PublishError, Topic, Transport};
@@ -144,17 +143,10 @@ impl Reveal {
     /// Reads which operations of these votes are finished on the chain, and returns their hashes.
     async fn read_finished(&self, ballots: &[&Arc<Ballot>], head: Head) -> Result<HashSet<B256>, RpcError> {
         let batches: BTreeSet<BatchId> = ballots.iter().map(|ballot| ballot.id).collect();
-        let requests = batches.iter().map(|batch| {
-            let call = AttestationCenter::doneCall { proposal: batch.proposal, index: batch.index }.abi_encode();
-            Request::call(self.attestation_center, &call, head.hash)
-        });
-        let answers = self.rpc.ask_all(requests.collect()).await;
-        let mut done: BTreeMap<BatchId, U256> = BTreeMap::new();
-        for (batch, answer) in batches.into_iter().zip(answers) {
-            let bits = serde_json::from_str(answer?.get())
-                .map_err(|cause| RpcError::shape(self.rpc.chain(), cause.to_string()))?;
-            done.insert(batch, bits);
-        }
+        let call = |batch: &BatchId| AttestationCenter::doneCall { proposal: batch.proposal, index: batch.index };
+        let calls: Vec<_> = batches.iter().map(call).collect();
+        let bits = routine_calls(&self.rpc, self.attestation_center, &calls, head.hash).await?;
+        let done: BTreeMap<BatchId, U256> = batches.into_iter().zip(bits).collect();
         Ok(settled(ballots, &done))
     }
 

@@ -1,13 +1,12 @@
 //! Begins the ready runs, as far as the budget allows.
 //!
-//! The budget's gate takes the waiting runs in turn. One of them is from the operator's own list, so proposals cannot
-//! starve it. The others are proposed, so the list does not keep the operator from voting.
+//! The budget's gate takes the two lanes' waiting runs in turn. The [queue](super::queue) decides which of them may wait there.
 
 use std::sync::Arc;
 
 use ditto_core::telemetry::spans;
 use ditto_workflow::registry::Workflow;
-use futures::future::{join, join_all};
+use futures::future::join;
 use tokio_util::sync::CancellationToken;
 use tracing::Instrument;
 
@@ -18,13 +17,8 @@ use crate::load::budget::needs_room;
 use crate::load::control::{Deferral, Permit};
 use crate::pipeline::messages::Due;
 
-/// The proposed runs that begin on a busy machine for each one of the own list. A proposed run only lacks votes, while
-/// another one is wasted unless somebody proposes it in time.
-const PROPOSED_TURNS: usize = 7;
-
 pub(crate) async fn begin_runs(plan: Arc<Plan>, stopping: CancellationToken) {
-    let proposed = join_all((0..PROPOSED_TURNS).map(|_| plan.begin_proposed()));
-    stopping.run_until_cancelled(join(plan.begin_own(), proposed)).await;
+    stopping.run_until_cancelled(join(plan.begin_own(), plan.begin_proposed())).await;
 }
 
 impl Plan {

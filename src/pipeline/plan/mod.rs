@@ -30,6 +30,7 @@ mod pins;
 mod prefetch;
 mod proposed;
 mod queue;
+mod report;
 mod sponsored;
 mod stage;
 mod waiting;
@@ -46,6 +47,7 @@ pub(crate) use early::Ahead;
 pub(crate) use list::find_runs;
 pub(crate) use open::Opener;
 pub(crate) use proposed::{PROPOSED_QUEUE, evaluate_proposed};
+pub(crate) use report::report_runs;
 pub use stage::Checks;
 pub(crate) use stage::{Begun, Delegation, Plan, QueuedSlot};
 

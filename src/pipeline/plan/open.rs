@@ -231,6 +231,7 @@ impl Opener {
     ) -> SlotContext {
         let ranks = performers(&set, slot, self.network.at(slot).ranks);
         let own_index = set.by_key(&self.own_key).map(|(index, _)| index);
+        let electorate = Electorate::new(&set, rule, slot);
         let slot_ms = self.network.slot_seconds * 1_000;
         let validity = slot_ms * self.network.validity_in(slot);
         let extended = |ms| Deadline::after(self.clock.until(slot, ms + delay.extension.as_millis() as u64));
@@ -246,8 +247,8 @@ impl Opener {
             own_index,
             funds: Default::default(),
             room: Arc::default(),
-            own_eligibility: own_index
-                .map_or(Eligibility::Powerless, |own| Electorate::new(&set, rule, slot).eligibility(own)),
+            own_eligibility: own_index.map_or(Eligibility::Powerless, |own| electorate.eligibility(own)),
+            electorate: Some(electorate),
             ranks,
             pins,
             set,

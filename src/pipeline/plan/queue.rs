@@ -118,6 +118,14 @@ impl IndexMut<Origin> for State {
     }
 }
 
+impl State {
+    /// A lane's first ready run, or its first with a tip.
+    fn next(&self, origin: Origin, needs_tip: bool) -> Option<Occurrence> {
+        let has_tip = |occurrence| self.ready.get(occurrence).is_some_and(|due| due.workflow.tip_wei().is_some());
+        self[origin].ready.values().find(|occurrence| !needs_tip || has_tip(*occurrence)).copied()
+    }
+}
+
 impl Lane {
     /// Gives an occurrence the next place with this batch index. Returns `false` if it has a place.
     fn place(&mut self, occurrence: Occurrence, batch_index: Option<u16>) -> bool {
@@ -177,8 +185,17 @@ impl Queues {
         self.slots.lock().get(&slot).cloned()
     }
 
+    /// The slots whose results are still useful, oldest first.
+    pub(super) fn all_open(&self) -> Vec<Arc<RunQueue>> {
+        self.slots.lock().values().filter(|queue| queue.is_open()).cloned().collect()
+    }
+
     /// Waits for a lane's next run, and takes it out of both lanes.
     pub(super) async fn next(&self, origin: Origin) -> (Arc<RunQueue>, Due) {
+        if origin == Origin::Proposed {
+            // The own lane may be waiting for the run that was taken last.
+            self.ready.notify_waiters();
+        }
         loop {
             let added = self.ready.notified();
             if let Some(next) = self.pop(origin) {
@@ -190,13 +207,17 @@ impl Queues {
 
     /// Earlier slots come first, because they end first. But a slot that is about to end comes last: an operator that
     /// is behind would otherwise only begin runs that it cannot finish in time.
+    ///
+    /// Own runs without a tip wait for the proposed ones. Those only lack votes, while an own run is wasted unless somebody
+    /// proposes it in time.
     fn pop(&self, origin: Origin) -> Option<(Arc<RunQueue>, Due)> {
         let slots = self.slots.lock();
         let has_time = |queue: &&Arc<RunQueue>| {
             origin == Origin::Own || queue.context.results_until.remaining().is_none_or(|left| left > BUSY_RUN)
         };
+        let needs_tip = origin == Origin::Own && slots.values().any(|queue| queue.has_proposed_run());
         let mut in_order = slots.values().filter(has_time).chain(slots.values());
-        in_order.find_map(|queue| Some((queue.clone(), queue.pop(origin)?)))
+        in_order.find_map(|queue| Some((queue.clone(), queue.pop(origin, needs_tip)?)))
     }
 }
 
@@ -326,16 +347,13 @@ impl RunQueue {
         });
     }
 
-    fn pop(&self, origin: Origin) -> Option<Due> {
-        if self.state.borrow()[origin].ready.is_empty() || self.context.gate.is_void() {
-            return None;
-        }
+    fn pop(&self, origin: Origin, needs_tip: bool) -> Option<Due> {
         // The own lane's rest is counted when the budget defers its next run.
-        if origin == Origin::Proposed && !self.is_open() {
+        if self.context.gate.is_void() || (origin == Origin::Proposed && !self.is_open()) {
             return None;
         }
+        let occurrence = self.state.borrow().next(origin, needs_tip)?;
         self.change(|state| {
-            let (_, occurrence) = state[origin].ready.pop_first()?;
             state.own.remove_ready(occurrence);
             state.proposed.remove_ready(occurrence);
             state.ready.remove(&occurrence)
@@ -364,6 +382,16 @@ impl RunQueue {
             state.prefetched.extend(runs.iter().map(|due| due.occurrence));
             runs
         })
+    }
+
+    /// The proposed runs that have not begun.
+    pub(super) fn proposed_backlog(&self) -> usize {
+        let proposed = &self.state.borrow().proposed;
+        proposed.ready.len() + proposed.checking + proposed.unchecked.len()
+    }
+
+    fn has_proposed_run(&self) -> bool {
+        self.is_open() && !self.state.borrow().proposed.ready.is_empty()
     }
 
     /// Whether the own lane has runs or checks that wait for their turn.

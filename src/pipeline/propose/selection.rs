@@ -14,6 +14,8 @@ use crate::slot_state::unexecuted::Earlier;
 
 /// A later rank adds nothing to proposals that fill this much of the chain's room.
 const FILLED_PERCENT: usize = 75;
+/// Reports never limit a slot to fewer tasks, and a later rank adds no smaller rest.
+const LEAST_CHECKABLE: usize = 8;
 /// A workflow whose approved operations have not executed for this many attempts loses its priority over others.
 const PATIENT_ATTEMPTS: u64 = 2;
 
@@ -26,6 +28,8 @@ pub(super) struct Selection<'a> {
     pub seen: &'a HashMap<Occurrence, Vec<SeenTask>>,
     pub in_flight: &'a InFlight,
     pub attempt_every: u64,
+    /// The most tasks that a quorum can check in this slot, if that is known.
+    pub checkable: Option<usize>,
 }
 
 impl Selection<'_> {
@@ -41,9 +45,18 @@ impl Selection<'_> {
         let tipped_room = context.room.fitting_tipped(tipped.iter().map(|(task, _)| task));
         let routine_room = context.room.fitting(routine.iter().map(|(task, _)| task.occurrence));
         let mut tasks = self.unproposed(tipped, tipped_room);
-        tasks.extend(self.unproposed(routine, routine_room));
+        let mut routine = self.unproposed(routine, routine_room);
+        routine.truncate(self.checkable_after(tasks.len(), routine.len()));
+        tasks.extend(routine);
         tasks.sort_by_cached_key(|(task, _)| self.never_executes(task.occurrence.workflow));
         funded_tasks(tasks, context, |task| self.prices.surcharge(task))
+    }
+
+    /// How many of the `routine` tasks a quorum can check after the proposed and the `tipped` ones.
+    fn checkable_after(&self, tipped: usize, routine: usize) -> usize {
+        let Some(checkable) = self.checkable else { return routine };
+        let left = checkable.max(LEAST_CHECKABLE).saturating_sub(self.seen.len() + tipped);
+        if left < routine.min(LEAST_CHECKABLE) { 0 } else { left }
     }
 
     /// Of the operations in flight, those that may execute before this proposal: one for each nonce.

@@ -83,8 +83,10 @@ impl Bench {
         let (judge, inbox) =
             Pipeline::new("test", Duration::from_secs(5)).queue("judge", &StageConfig::waiting(128, 1));
         let heard = Arc::new(RecordingTransport::default());
+        let slot_clock = SlotClock::new(network.schedule(), clock.clone());
+        let reports = Arc::new(Reports::new(heard.clone(), slot_clock.clone()));
         let propose = Propose {
-            clock: SlotClock::new(network.schedule(), clock.clone()),
+            clock: slot_clock,
             network: Arc::new(network),
             domain: SigningDomain {
                 chain_id: 1,
@@ -99,6 +101,7 @@ impl Bench {
             journal: Journal::open(state.path(), &identity, &WriterConfig::default(), 0).unwrap(),
             judge,
             in_flight: Arc::default(),
+            reports,
             sequencer: None,
             open: BTreeMap::new(),
         };

@@ -34,6 +34,7 @@ const CASES: &[(&str, &str)] = cases![
     "10100129",
     "10100753",
     "10100968",
+    "behind-cheaper",
     "between-editions",
     "revert-under-budget",
 ];

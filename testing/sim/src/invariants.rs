@@ -181,7 +181,7 @@ impl InvariantChecker {
                 Err(error) if self.is_honest(from) => self.violation(format!("{from} sends an invalid vote: {error}")),
                 Err(_) => {}
             },
-            Topic::Splits | Topic::Internal | Topic::Feeds => {}
+            Topic::Splits | Topic::Internal | Topic::Feeds | Topic::Reports => {}
         }
     }
 

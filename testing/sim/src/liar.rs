@@ -11,7 +11,7 @@ use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::proposal::{BatchId, MAX_TASKS, ProposedBatch, hash_batch, hash_batches};
 use ditto_protocol::terms::Terms;
 use ditto_protocol::verdict::{Reason, Verdict};
-use ditto_protocol::wire::{Vote, decode_batch, encode_batch};
+use ditto_protocol::wire::{Report, Vote, decode_batch, encode_batch};
 use serde::Deserialize;
 
 /// The `preVerificationGas` of the simulated chain's terms.
@@ -39,6 +39,8 @@ pub enum Lie {
     Silent,
     /// It rejects the workflows whose id has this remainder modulo three, and is honest about all others.
     Dissenting(u64),
+    /// It reports that it can check this many runs, whatever its speed.
+    Reporting(u32),
 }
 
 /// A liar, with its keys.
@@ -78,6 +80,9 @@ impl Liar {
             (Lie::Greedy, Topic::Proposals) => self.propose_otherwise(&bytes).into_iter().chain([bytes]).collect(),
             (Lie::Wrong, Topic::Proposals) => vec![self.propose_otherwise(&bytes).unwrap_or(bytes)],
             (Lie::Splitting, Topic::Proposals) => self.split(&bytes).unwrap_or_else(|| vec![bytes]),
+            (Lie::Reporting(runs), Topic::Reports) => {
+                vec![Report::decode(&bytes).map_or(bytes, |report| Report { runs, ..report }.encode())]
+            }
             _ => vec![bytes],
         }
     }

@@ -134,6 +134,9 @@ struct Options {
     /// With `--speeds`, the time of a check of triggers, in percent of that of a run.
     #[arg(long, requires = "speeds", default_value_t = 1)]
     check_percent: u64,
+    /// With `--speeds`, the last operator reports that it can check this many runs in each slot.
+    #[arg(long, requires = "speeds")]
+    false_report: Option<u32>,
     /// With `--burst`, the length of a slot. From 12 on, it has one block.
     #[arg(long, requires = "burst", default_value_t = 2, value_parser = clap::value_parser!(u64).range(1..=60))]
     slot_seconds: u64,
@@ -189,6 +192,7 @@ impl Options {
         let network = plan::Setting {
             operators: self.speeds.len().max(self.operators.into()),
             speeds: self.speeds.clone(),
+            liars: Vec::from_iter(self.false_report.map(|runs| (self.speeds.len(), liar::Lie::Reporting(runs)))),
             check_percent: self.check_percent,
             validity_slots: self.validity,
             remote_operator: self.first_remote.map(|round_trip_ms| (1, round_trip_ms)),

@@ -43,7 +43,7 @@ impl Transport for Connection {
         Box::pin(send(self.node, Some(to), bytes))
     }
 
-    // The simulation forwards all messages, whatever the nodes report, because that is harder for the network.
+    // The simulation forwards all messages but reports, whatever the nodes report, because that is harder for the network.
     fn report(&self, _: MessageToken, _: Acceptance) {}
 
     fn ban(&self, peer: PeerId, length: Duration, reason: &'static str) {
@@ -126,7 +126,9 @@ impl World {
                 let (peer, role) = (world.nodes[from].peer, world.nodes[from].role);
                 let token = MessageToken::detached();
                 world.deliver(to, Event::Gossip { topic, bytes: bytes.to_vec(), from: peer, role, token });
-                world.spread(to, topic, id, &bytes);
+                if topic != Topic::Reports {
+                    world.spread(to, topic, id, &bytes);
+                }
             });
         }
     }

@@ -21,6 +21,8 @@ const STARTING_SLOTS: u64 = 4;
 const SEARCHED_SLOTS: u64 = 300;
 /// The runs that an operator may spend on a workflow for which nobody pays, to learn whether its paymaster does.
 const FREE_RUNS: usize = 2;
+/// A submitter gives a transaction a second to reach a builder, and its cancellation gets another.
+const NOTICING_SECONDS: u64 = 2;
 
 impl World {
     /// Records a run of a workflow in a slot. The balance that it has read identifies the fork.
@@ -112,6 +114,9 @@ impl World {
         if setting.is_healthy {
             wrong.extend(self.submitters_losses());
         }
+        if setting.is_prompt() {
+            wrong.extend(self.held_up_transactions(setting.block_seconds));
+        }
         let mut proposed = self.checker.batches.values().map(|batch| batch.proposal.slot);
         if let Some(slot) = proposed.find(|slot| !edition.contains(slot)) {
             wrong.push(format!("OutsideEdition: an operator proposed in slot {slot}"));
@@ -120,6 +125,13 @@ impl World {
             self.checker.violation(what);
         }
         first.unwrap_or_default()
+    }
+
+    /// The urgent transactions that have waited behind a cheaper one for longer than it takes to see that, and to cancel it.
+    fn held_up_transactions(&self, block_seconds: u64) -> impl Iterator<Item = String> {
+        let most = 1 + NOTICING_SECONDS.div_ceil(block_seconds) as usize;
+        let too_long = self.chain.market.held_up.values().filter(move |blocks| blocks.len() > most);
+        too_long.map(|blocks| format!("BehindCheaper: an urgent transaction missed the blocks of {blocks:?}"))
     }
 
     /// Whether a workflow's operation can rest on a replaced block of the second chain, which the contract does not check.

@@ -73,7 +73,7 @@ impl Pacer {
     }
 
     /// Whether a batch is waiting now.
-    pub(super) fn is_waiting(&self) -> bool {
+    fn is_waiting(&self) -> bool {
         self.turn.try_lock().is_err()
     }
 

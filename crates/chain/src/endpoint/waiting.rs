@@ -81,11 +81,6 @@ impl Endpoint {
         self.pacer.has_throttled()
     }
 
-    /// Whether a batch is waiting for the rate now.
-    pub(crate) fn is_waiting_for_rate(&self) -> bool {
-        self.pacer.is_waiting()
-    }
-
     /// Whether recent batches have waited for the rate, or queued at the node.
     pub(crate) fn is_congested(&self) -> bool {
         self.is_throttled() || self.round_trips.queueing() > QUEUEING

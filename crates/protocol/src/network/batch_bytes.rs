@@ -5,6 +5,8 @@ use crate::chains::Chain;
 
 /// The compressed size of a batch's transaction without its operations.
 pub const COMPRESSED_BATCH_BYTES: usize = 480;
+/// If a sequencer skips a batch of at most this size, the size is hardly the cause.
+pub const SMALL_BATCH_BYTES: usize = 1_000;
 /// The compressed size of an operation without its call data.
 const COMPRESSED_OPERATION_BYTES: usize = 65;
 /// The OP stack estimates a compressed size as this part of the size after FastLZ.

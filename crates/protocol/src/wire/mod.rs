@@ -9,10 +9,12 @@
 //! of votes follow.
 
 mod proposal;
+mod report;
 mod split;
 mod vote;
 
 pub use proposal::{decode_batch, encode_batch};
+pub use report::{REPORT_BYTES, Report};
 pub use split::{MAX_SPLIT_BYTES, Split};
 pub use vote::{MAX_VOTE_BYTES, Vote};
 

@@ -142,7 +142,7 @@ impl Actor for Collect {
                 }
             }
             // Ignore other aggregators' requests, and messages between operators.
-            Event::Gossip { topic: Topic::Splits | Topic::Internal | Topic::Feeds, token, .. } => {
+            Event::Gossip { topic: Topic::Splits | Topic::Internal | Topic::Feeds | Topic::Reports, token, .. } => {
                 token.answer(Acceptance::Ignore);
                 "ignored"
             }

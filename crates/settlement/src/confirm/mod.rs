@@ -10,6 +10,7 @@
 //! here exactly once, if the chain answers, and is forgotten after a while. `docs/spec/submission.md` describes the
 //! states and the transitions between them.
 
+mod blocking;
 mod ends;
 mod note;
 pub(crate) mod outcome;
@@ -27,7 +28,7 @@ use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 use ditto_tx::{
-    Account, Broadcast, NodeReply, Poll, Private, Receipt, Seen, Signed, Stage, Status, Submission, TxResult,
+    Account, Broadcast, NodeReply, Poll, Private, Receipt, Seen, SentAt, Signed, Stage, Status, Submission, TxResult,
     release_nonce,
 };
 use futures::future::join_all;
@@ -221,8 +222,12 @@ impl Confirm {
                 }
             }
         }
+        let mined = poll.mined;
         self.watched.last_response = Some((head.hash, poll));
         self.rebroadcast(head).await;
+        if self.head_age(head) <= self.config.max_head_age_seconds {
+            self.cancel_blocking(mined, head).await?;
+        }
         failed.map_or(Ok(()), Err)
     }
 
@@ -280,6 +285,9 @@ impl Confirm {
         let stage = submission.stage.after(&seen);
         if stage != submission.stage {
             let is_new = receipt.is_some() && !matches!(submission.stage, Stage::Mined { .. });
+            if is_new {
+                self.watched.last_mined = Some(SentAt { block: head.number, ms: self.clock.now_ms() });
+            }
             if is_new && let Some(certified) = &flight.in_flight.certified {
                 certified.record_step("included", self.clock.now_ms());
             }

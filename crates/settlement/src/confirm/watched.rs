@@ -31,6 +31,8 @@ pub struct Watched {
     pub(super) last_response: Option<(B256, Poll)>,
     /// The number of the account's transactions up to the head.
     pub(super) mined: AtHead<U64>,
+    /// When one of its transactions was last seen mined.
+    pub(super) last_mined: Option<SentAt>,
     /// When to ask them again without a new head.
     pub(super) ask_at: Instant,
     /// The time of the next tick.
@@ -60,6 +62,7 @@ impl Default for Watched {
             pager: LogPager::default(),
             last_response: None,
             mined: AtHead::default(),
+            last_mined: None,
             ask_at: now,
             poll_at: now,
             balance_at: now,

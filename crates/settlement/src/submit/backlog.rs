@@ -28,7 +28,9 @@ use tokio::sync::OnceCell;
 
 use super::nonce_order::NonceOrder;
 use super::reverting::Reverting;
+use super::skipped::Skipped;
 use super::stranded::Unmined;
+use super::turns::Turns;
 use super::{AtHead, SubmitError};
 use crate::batch::{Certified, PartId};
 use crate::block_space::BlockSpace;
@@ -74,6 +76,8 @@ pub struct Backlog {
     pub(super) unmined: Unmined,
     pub(super) order: NonceOrder,
     pub(super) reverting: Reverting,
+    pub(super) skipped: Skipped,
+    pub(super) turns: Turns,
 }
 
 impl Backlog {

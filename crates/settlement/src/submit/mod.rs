@@ -26,9 +26,11 @@ mod pricing;
 mod replace;
 mod reverting;
 pub(crate) mod right_of_way;
+mod skipped;
 mod stranded;
 mod terms;
 mod trial;
+mod turns;
 mod worth;
 
 use std::sync::Arc;
@@ -39,6 +41,7 @@ use alloy::primitives::{B256, Bytes, U256};
 use ditto_chain::{ContractsConfig, Heads, Request, Rpc, RpcError, head_arrival};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::network::compressed_bytes;
 use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_tx::{
     Account, Broadcast, Call, NextBlock, NodeReply, NonceGuard, NonceUser, Pool, Private, Stage, Store, Submission,
@@ -51,8 +54,9 @@ use tracing::{Instrument, Span};
 pub use at_head::AtHead;
 pub use backlog::Backlog;
 pub use error::SubmitError;
-pub use order::{InFlight, Order, Watch};
+pub use order::{InFlight, Obstruction, Order, Watch};
 pub use right_of_way::{ContractDeadline, NoTurn, RightOfWay};
+pub(crate) use skipped::is_as_large;
 
 use backlog::{Bid, ChainView};
 use preflight::Preflight;
@@ -132,7 +136,7 @@ impl Handler for Submit {
         // Log lines name the batch, whichever of the three senders the order came from.
         let span = match &order {
             Order::Submit { certified, .. } => certified.span(),
-            Order::Replace(flight) => flight.span(),
+            Order::Replace(flight) | Order::Cancel(flight, _) => flight.span(),
             Order::Fill { .. } => Span::none(),
         };
         self.execute(order).instrument(span).await
@@ -155,7 +159,8 @@ impl Submit {
                     "hindered"
                 }
             },
-            Order::Replace(flight) => self.replace(flight).await,
+            Order::Replace(flight) => self.replace(flight, None).await,
+            Order::Cancel(flight, obstruction) => self.replace(flight, Some(obstruction)).await,
             Order::Fill { nonce } => self.fill(nonce).await,
         }
     }
@@ -167,8 +172,13 @@ impl Submit {
         // Before the checks, which would otherwise age meanwhile.
         self.wait_for_earlier(place.until_no_gap()).await;
         let mut place = Some(place);
+        let _turn = self.backlog.turns.wait(&self.rpc).await;
+        self.ensure_in_time(certified)?;
         let turn = self.ensure_may_submit(certified).await?;
         let data = call::submit(certified);
+        if self.backlog.skipped.holds_back(self.clock.now_ms() / 1_000, || compressed_bytes(&data)) {
+            return Err(SubmitError::ChainFull { head: self.heads.latest().map_or(0, |head| head.number) });
+        }
         let inherited = match turn {
             Some(turn) => self.ensure_standby_is_needed(certified, turn, &data).await?,
             None => None,

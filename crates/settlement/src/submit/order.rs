@@ -19,8 +19,19 @@ pub enum Order {
     },
     /// A stuck transaction: replace it with higher fees, or cancel it if it is too late.
     Replace(InFlight),
+    /// A transaction that holds up later ones: cancel it.
+    Cancel(InFlight, Obstruction),
     /// None of our transactions will use this nonce, and later ones wait for it: fill it.
     Fill { nonce: u64 },
+}
+
+/// Why a valid transaction has to make way.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Obstruction {
+    /// An urgent transaction with this tip waits behind it, in wei per gas.
+    Outbid { tip: u64 },
+    /// A sequencer has skipped it, or another one of this compressed size.
+    Skipped { bytes: usize },
 }
 
 /// A submission in flight.

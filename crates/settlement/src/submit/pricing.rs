@@ -46,8 +46,7 @@ impl Submit {
         tip: u64,
     ) -> Result<Fees, SubmitError> {
         let floor = self.config.min_priority_fee_wei;
-        let operations_tip = certified.approved_operations().map(|op| op.max_priority_fee).min().unwrap_or_default();
-        let operations_tip = u64::try_from(operations_tip).unwrap_or(u64::MAX);
+        let operations_tip = u64::try_from(certified.operations_tip()).unwrap_or(u64::MAX);
         // The operations' own tip is passed on whole, because an owner may have raised it.
         let max_tip = self
             .surplus_per_gas(trial)

@@ -5,7 +5,7 @@ use ditto_tx::{Call, Fees, NodeReply, Pool, Submission};
 
 use super::backlog::Bid;
 use super::pricing::Offer;
-use super::{InFlight, Submit, Watch, call, count, pin};
+use super::{InFlight, Obstruction, Submit, Watch, call, count, pin};
 use crate::batch::Certified;
 
 /// The call that replaces a stuck transaction, and the limits of its fees in wei per gas.
@@ -17,17 +17,28 @@ struct Replacement {
 }
 
 impl Submit {
-    pub(super) async fn replace(&self, mut flight: InFlight) -> Outcome {
-        let outcome = self.try_replace(&mut flight).await;
+    /// Replaces a stuck transaction. One with an `obstruction` is cancelled, even if its certificate could still execute.
+    pub(super) async fn replace(&self, mut flight: InFlight, obstruction: Option<Obstruction>) -> Outcome {
+        if let (Some(Obstruction::Skipped { bytes }), Some(certified)) = (obstruction, &flight.certified) {
+            // By then, the batches that were proposed before performers learned of it have expired.
+            let validity = certified
+                .batch
+                .valid_until()
+                .saturating_sub(self.clock.schedule().start_seconds(certified.batch.slot()));
+            self.backlog.skipped.record(bytes, self.clock.now_ms() / 1_000 + validity);
+        }
+        let outcome = self.try_replace(&mut flight, obstruction).await;
         self.watch(Watch::Flight(flight)).await;
         outcome
     }
 
-    async fn try_replace(&self, flight: &mut InFlight) -> Outcome {
+    async fn try_replace(&self, flight: &mut InFlight, obstruction: Option<Obstruction>) -> Outcome {
         let nonce = flight.submission.nonce;
         let Some(last) = flight.submission.signed.last().cloned() else { return "not_replaced" };
         let replacement = match &flight.certified {
-            Some(certified) if !last.cancels => self.plan_replacement(certified, flight.submission.gas).await,
+            Some(certified) if !last.cancels && obstruction.is_none() => {
+                self.plan_replacement(certified, flight.submission.gas).await
+            }
             _ => None,
         };
         if self.passes_nonce_on(flight, &last, replacement.is_none()).await {
@@ -37,10 +48,12 @@ impl Submit {
             replacement.unwrap_or_else(|| self.cancellation(&flight.submission));
         let batch = flight.batch();
         // All later nonces wait for this one, so it outbids the competition in one step.
-        let min_tip = self.view().await.map_or(0, |view| match max_tip {
-            Some(most) => view.space.sufficient_tip(most),
-            None if call.cancels => view.space.entry_tip(call.gas),
-            None => 0,
+        let min_tip = self.view().await.map_or(0, |view| match (max_tip, obstruction) {
+            (Some(most), _) => view.space.sufficient_tip(most),
+            // A builder considers the urgent transaction only after this one.
+            (None, Some(Obstruction::Outbid { tip })) => view.space.sufficient_tip(tip),
+            (None, _) if call.cancels => view.space.entry_tip(call.gas),
+            (None, _) => 0,
         });
         let mut fees = match self.fees(call.gas, min_tip, ceiling).await {
             Ok(fees) => {

@@ -17,7 +17,9 @@ const MAX_BYTES: usize = 128 << 10;
 const MAX_QUEUED: usize = 1_024;
 /// While this many requests of one kind are in progress, queries accumulate, and one request serves them all: every
 /// request costs its bytes and another read of the state.
-const MAX_IN_FLIGHT: usize = 2;
+const MAX_IN_FLIGHT: u32 = 2;
+/// At a rate limit, a second request would only delay the first. Queries then wait this long for the one in progress.
+const THROTTLED_WAIT: Duration = Duration::from_secs(1);
 
 /// How queries are combined into one request.
 #[derive(Clone, Copy, Debug)]
@@ -65,10 +67,11 @@ impl<Q: Weigh + Clone + Send + Sync + 'static, A: Send + 'static> Coalescer<Q, A
     pub(super) fn start(
         chain: u64,
         config: BatchConfig,
+        is_throttled: impl Fn() -> bool + Send + 'static,
         answer: impl Fn(B256, Vec<Q>) -> BoxFuture<'static, Result<Vec<A>, RpcError>> + Send + Sync + 'static,
     ) -> Self {
         let (queue, waiting) = mpsc::channel(MAX_QUEUED);
-        tokio::spawn(gather(chain, config, Arc::new(answer), waiting));
+        tokio::spawn(gather(chain, config, is_throttled, Arc::new(answer), waiting));
         Self { chain, queue }
     }
 
@@ -87,15 +90,16 @@ impl<Q: Weigh + Clone + Send + Sync + 'static, A: Send + 'static> Coalescer<Q, A
 async fn gather<Q: Weigh + Clone + Send + Sync + 'static, A: Send + 'static>(
     chain: u64,
     config: BatchConfig,
+    is_throttled: impl Fn() -> bool,
     answer: Arc<Answer<Q, A>>,
     mut queue: mpsc::Receiver<PendingQuery<Q, A>>,
 ) {
     let max_queries = config.max_queries;
     let mut gathered = Vec::with_capacity(max_queries);
-    let permits = Arc::new(Semaphore::new(MAX_IN_FLIGHT));
+    let permits = Arc::new(Semaphore::new(MAX_IN_FLIGHT as usize));
     while queue.recv_many(&mut gathered, max_queries).await > 0 {
         config.gathering.fill(&mut gathered, max_queries, &mut queue).await;
-        let permit = Arc::new(acquire_permit(&permits, config, &mut gathered, &mut queue).await);
+        let permit = Arc::new(acquire_permit(&permits, config, is_throttled(), &mut gathered, &mut queue).await);
         let mut by_block: BTreeMap<B256, Vec<PendingQuery<Q, A>>> = BTreeMap::new();
         for query in gathered.drain(..).filter(|query| !query.reply.is_closed()) {
             by_block.entry(query.block).or_default().push(query);
@@ -111,21 +115,23 @@ async fn gather<Q: Weigh + Clone + Send + Sync + 'static, A: Send + 'static>(
     }
 }
 
-/// Waits until fewer than [`MAX_IN_FLIGHT`] requests are in progress, and takes more questions meanwhile. `None` if the
+/// Waits until another request may begin, and takes more questions meanwhile. `None` if the
 /// next request is sent without a permit, because it is full or has waited too long.
 async fn acquire_permit<T>(
     permits: &Arc<Semaphore>,
     config: BatchConfig,
+    is_throttled: bool,
     gathered: &mut Vec<T>,
     queue: &mut mpsc::Receiver<T>,
 ) -> Option<OwnedSemaphorePermit> {
-    let until = Instant::now() + config.max_wait;
+    let (needed, wait) = if is_throttled { (MAX_IN_FLIGHT, THROTTLED_WAIT) } else { (1, config.max_wait) };
+    let until = Instant::now() + wait;
     while gathered.len() < config.max_queries {
         let room = config.max_queries - gathered.len();
         tokio::select! {
             biased;
             more = queue.recv_many(gathered, room) => if more == 0 { break },
-            permit = permits.clone().acquire_owned() => return permit.ok(),
+            permit = permits.clone().acquire_many_owned(needed) => return permit.ok(),
             () = tokio::time::sleep_until(until) => break,
         }
     }
@@ -210,15 +216,20 @@ mod tests {
     /// Doubles at most three numbers per request. 13 makes the whole request fail, and 0 needs more gas than there
     /// is.
     fn doubling(log: Arc<Mutex<Vec<Vec<u64>>>>) -> Coalescer<u64, u64> {
-        Coalescer::start(1, SOON, move |_, numbers| {
-            log.lock().unwrap().push(numbers.clone());
-            Box::pin(async move {
-                if numbers.contains(&13) {
-                    return Err(RpcError::Reverted(Bytes::new()));
-                }
-                Ok(numbers.into_iter().take_while(|number| *number != 0).take(3).map(|number| 2 * number).collect())
-            })
-        })
+        Coalescer::start(
+            1,
+            SOON,
+            || false,
+            move |_, numbers| {
+                log.lock().unwrap().push(numbers.clone());
+                Box::pin(async move {
+                    if numbers.contains(&13) {
+                        return Err(RpcError::Reverted(Bytes::new()));
+                    }
+                    Ok(numbers.into_iter().take_while(|number| *number != 0).take(3).map(|number| 2 * number).collect())
+                })
+            },
+        )
     }
 
     #[tokio::test(start_paused = true)]
@@ -236,14 +247,19 @@ mod tests {
         let (begin, mut begun) = mpsc::unbounded_channel();
         let (free, busy) = tokio::sync::watch::channel(false);
         let patient = BatchConfig { max_wait: Duration::from_secs(600), ..SOON };
-        let together = Coalescer::start(1, patient, move |_, numbers: Vec<u64>| {
-            begin.send(numbers.len()).unwrap();
-            let mut busy = busy.clone();
-            Box::pin(async move {
-                busy.wait_for(|free| *free).await.unwrap();
-                Ok(numbers)
-            })
-        });
+        let together = Coalescer::start(
+            1,
+            patient,
+            || false,
+            move |_, numbers: Vec<u64>| {
+                begin.send(numbers.len()).unwrap();
+                let mut busy = busy.clone();
+                Box::pin(async move {
+                    busy.wait_for(|free| *free).await.unwrap();
+                    Ok(numbers)
+                })
+            },
+        );
         let mut asked = Vec::new();
         for number in 0..MAX_IN_FLIGHT as u64 {
             asked.push(Box::pin(together.ask(B256::ZERO, number)));
@@ -264,10 +280,15 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_node_that_does_not_answer_stops_no_other_question() {
         let (begin, mut begun) = mpsc::unbounded_channel();
-        let together: Coalescer<u64, u64> = Coalescer::start(1, SOON, move |_, numbers: Vec<u64>| {
-            begin.send(()).unwrap();
-            Box::pin(async move { if numbers.contains(&0) { std::future::pending().await } else { Ok(numbers) } })
-        });
+        let together: Coalescer<u64, u64> = Coalescer::start(
+            1,
+            SOON,
+            || false,
+            move |_, numbers: Vec<u64>| {
+                begin.send(()).unwrap();
+                Box::pin(async move { if numbers.contains(&0) { std::future::pending().await } else { Ok(numbers) } })
+            },
+        );
         let together = Arc::new(together);
         for _ in 0..MAX_IN_FLIGHT {
             let together = together.clone();
@@ -298,14 +319,19 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn abandoned_queries_are_dropped() {
         let (begin, mut begun) = mpsc::channel(1);
-        let together: Coalescer<u64, u64> = Coalescer::start(1, SOON, move |_, _| {
-            let (held, gone) = oneshot::channel::<()>();
-            begin.try_send(gone).unwrap();
-            Box::pin(async move {
-                let _held = held;
-                std::future::pending::<Result<Vec<u64>, RpcError>>().await
-            })
-        });
+        let together: Coalescer<u64, u64> = Coalescer::start(
+            1,
+            SOON,
+            || false,
+            move |_, _| {
+                let (held, gone) = oneshot::channel::<()>();
+                begin.try_send(gone).unwrap();
+                Box::pin(async move {
+                    let _held = held;
+                    std::future::pending::<Result<Vec<u64>, RpcError>>().await
+                })
+            },
+        );
         let asker = tokio::spawn(async move { together.ask(B256::ZERO, 1).await });
         let gone = begun.recv().await.unwrap();
         asker.abort();

@@ -104,9 +104,11 @@ impl DryRuns {
         let dry_run_prices = prices.clone();
         let dry_run_code = CodeOverride { address: hook, code: &DryRun::DEPLOYED_BYTECODE };
         let meter_code = CodeOverride { address: entry_point, code: &CallMeter::DEPLOYED_BYTECODE };
+        let rpc = node.rpc().clone();
+        let is_throttled = move || ditto_chain::is_throttled(&rpc);
         let standings = |config| {
             let node = node.clone();
-            Coalescer::start(chain, config, move |block, questions| {
+            Coalescer::start(chain, config, is_throttled.clone(), move |block, questions| {
                 let call = move |questions| DryRun::standingCall { entryPoint: entry_point, module, questions };
                 Box::pin(call_with_code(node.clone(), STANDING_GAS, dry_run_code, block, questions, call))
             })
@@ -115,14 +117,14 @@ impl DryRuns {
             module,
             standings: standings(BATCH),
             early_standings: standings(EARLY_BATCH),
-            executions: Coalescer::start(chain, BATCH, move |block, executions| {
+            executions: Coalescer::start(chain, BATCH, is_throttled.clone(), move |block, executions| {
                 let call = |executions| CallMeter::meterCall { executions };
                 Box::pin(try_all(meter_prices.clone(), meter_code, block, executions, call))
             }),
-            items: Coalescer::start(chain, BATCH, move |block, executions| {
+            items: Coalescer::start(chain, BATCH, is_throttled.clone(), move |block, executions| {
                 Box::pin(items::try_together(item_prices.clone(), block, executions))
             }),
-            operations: Coalescer::start(chain, BATCH, move |block, operations| {
+            operations: Coalescer::start(chain, BATCH, is_throttled.clone(), move |block, operations| {
                 let call =
                     move |operations| DryRun::dryRunCall { entryPoint: entry_point, module, operations, beneficiary };
                 Box::pin(try_all(dry_run_prices.clone(), dry_run_code, block, operations, call))

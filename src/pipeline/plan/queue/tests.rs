@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use ditto_runtime::stage::Deadline;
+use ditto_workflow::registry::options::Options;
 use futures::FutureExt;
 
 use super::*;
@@ -74,6 +75,22 @@ fn an_occurrence_in_both_lanes_is_checked_once_and_begins_once() {
     assert_eq!(check(&queue, Origin::Own, |_| true), [11]);
     propose(&queue, 0..11);
     assert!(check(&queue, Origin::Proposed, |_| true).is_empty());
+}
+
+#[test]
+fn own_runs_wait_for_the_proposed_ones_of_any_slot_unless_they_offer_a_tip() {
+    let queues = Queues::default();
+    let [earlier, later] = [10, 11].map(|slot| queues.open(Arc::new(SlotContext::bare(slot))));
+    let mut own = checks(&earlier, 0..3);
+    let options = Options { tip_wei: Some(1), ..Options::default() };
+    own[2].workflow = Arc::new(Workflow { options: Ok(options), ..Workflow::bare(2) });
+    earlier.list(own);
+    check(&earlier, Origin::Own, |_| true);
+    propose(&later, 5..6);
+    check(&later, Origin::Proposed, |_| true);
+    assert_eq!(begin(&queues, Origin::Own, 100), [2]);
+    assert_eq!(begin(&queues, Origin::Proposed, 100), [5]);
+    assert_eq!(begin(&queues, Origin::Own, 100), [0, 1]);
 }
 
 #[test]

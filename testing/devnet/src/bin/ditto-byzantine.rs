@@ -230,7 +230,7 @@ impl Transport for Liar {
         match topic {
             Topic::Proposals => Box::pin(self.misperform(bytes)),
             Topic::Votes => self.honest.publish(topic, self.lie(bytes)),
-            Topic::Splits | Topic::Internal | Topic::Feeds => self.honest.publish(topic, bytes),
+            Topic::Splits | Topic::Internal | Topic::Feeds | Topic::Reports => self.honest.publish(topic, bytes),
         }
     }
 

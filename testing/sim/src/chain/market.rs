@@ -1,6 +1,8 @@
 //! The market for block space: the gas of submissions, other people's traffic, and a builder that prefers higher tips.
 
-use alloy::primitives::{Address, LogData, U64, U256};
+use std::collections::BTreeMap;
+
+use alloy::primitives::{Address, B256, LogData, U64, U256};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::PackedUserOperation;
@@ -16,6 +18,8 @@ const CERTIFICATE_GAS: u64 = 250_000;
 pub(super) const OPERATION_GAS: u64 = 120_000;
 const MEASURED_GAS: u64 = 105_000;
 const TRANSFER_GAS: u64 = 21_000;
+/// Submitters bid no more for operations without a tip: just above other people's traffic.
+const ROUTINE_TIP: u128 = 2_500_000_000;
 
 /// Gas that pays one tip.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
@@ -40,6 +44,8 @@ pub struct Market {
     pub traffic: Vec<Demand>,
     /// The compressed bytes above which a transaction stays in the pool.
     pub data_limit: Option<usize>,
+    /// The times of the blocks that would have taken an urgent transaction, but for a cheaper one before it.
+    pub held_up: BTreeMap<B256, Vec<u64>>,
 }
 
 impl Default for Market {
@@ -52,6 +58,7 @@ impl Default for Market {
             refused: 0,
             traffic: Vec::new(),
             data_limit: None,
+            held_up: BTreeMap::new(),
         }
     }
 }
@@ -65,6 +72,21 @@ impl Market {
 
     pub(super) fn skips(&self, transaction: &Transaction) -> bool {
         self.data_limit.is_some_and(|limit| compressed_bytes(&transaction.data) > limit)
+    }
+
+    /// Records the transactions that a block has left in the pool only because of a certificate with less than half their tip.
+    pub(super) fn note_held_up(&mut self, pool: &[Transaction], included: &[Demand], base_fee: u128, time: u64) {
+        let is_payable = |transaction: &&Transaction| !transaction.data.is_empty() && transaction.max_fee >= base_fee;
+        for urgent in pool.iter().filter(is_payable) {
+            let tip = urgent.tip(base_fee);
+            let is_cheaper = |other: &Transaction| {
+                other.from == urgent.from && other.nonce < urgent.nonce && 2 * other.tip(base_fee) < tip
+            };
+            let is_behind = pool.iter().filter(is_payable).any(is_cheaper);
+            if is_behind && tip > ROUTINE_TIP && self.includes(included, Demand { tip, gas: urgent.gas }) {
+                self.held_up.entry(urgent.hash).or_default().push(time);
+            }
+        }
     }
 
     /// Fills the rest of a block with other people's traffic, and sorts it by tip.

@@ -382,6 +382,7 @@ impl Chain {
                 earned,
             });
         }
+        self.market.note_held_up(&self.pool, &demand, self.base_fee, time);
         state.exchange = exchange::Exchange::default();
         let state = Arc::new(state);
         let (base_fee, hash, header) = (self.base_fee, B256::ZERO, Rc::default());

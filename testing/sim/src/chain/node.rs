@@ -8,6 +8,7 @@ use alloy::eips::eip2718::Decodable2718;
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::attestation_center::AttestationCenter::submitCall;
+use ditto_chain::bindings::call_each::CallEach;
 use ditto_support::prover::ProvedCall;
 use serde::Deserialize;
 use serde_json::value::RawValue;
@@ -227,6 +228,14 @@ impl Chain {
         let to = read(&params[0]["to"])?;
         if let Some(loaded) = (Storage { terms: &self.terms, block, lies: view.lies }).load(to, params) {
             return Ok(Ok(loaded));
+        }
+        if let Ok(each) = CallEach::callEachCall::abi_decode(data) {
+            let answer = |call: &CallEach::Call| match self.call(block, (to, call.target), &call.data, None) {
+                Ok(data) => CallEach::Returned { success: true, data },
+                Err(data) => CallEach::Returned { success: false, data },
+            };
+            let returned = each.calls.iter().map(answer).collect();
+            return Ok(Ok(CallEach::callEachCall::abi_encode_returns(&returned).into()));
         }
         let from = serde_json::from_value(params[0]["from"].clone()).unwrap_or_default();
         Ok(self.call(block, (from, to), data, params.get(2)))

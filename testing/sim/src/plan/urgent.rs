@@ -41,13 +41,19 @@ impl Setting {
         self.story.sort_by_key(|step| step.second);
     }
 
+    /// Whether no fault or distance delays its batches.
+    #[must_use]
+    pub fn is_prompt(&self) -> bool {
+        self.is_healthy && self.distance == Distance::default() && !self.has_limited_aggregator()
+    }
+
     /// The slots for which a sale or a swap may stay owed, if nothing but other sales and one missed block delays it.
     #[must_use]
     pub fn urgent_slots(&self, script: Script) -> Option<u64> {
         // The slots until a pin shows an operation.
         let turn = (self.block_seconds + self.pin_lag).div_ceil(self.slot_seconds);
-        let is_prompt = self.is_healthy && self.distance == Distance::default() && !self.has_limited_aggregator();
-        (is_prompt && matches!(script, Script::Sells | Script::Swaps)).then_some(SELLERS.div_ceil(DEPTH) * turn + 1)
+        (self.is_prompt() && matches!(script, Script::Sells | Script::Swaps))
+            .then_some(SELLERS.div_ceil(DEPTH) * turn + 1)
     }
 
     /// Makes all sellers due once, at about the same time: by a schedule, an event or a condition.

@@ -52,6 +52,20 @@ fn a_job_finds_a_witness_in_a_sample_of_its_events() {
     pass("193", &[]);
 }
 
+/// Other traffic leaves no room for a routine transaction that was just sent, and then a sale with a tip is due.
+#[test]
+fn an_urgent_run_does_not_wait_for_a_cheaper_one_to_expire() {
+    assert_matches!(executions(&pass("behind-cheaper", &["--log"]), 10_006)[..], [(1_013, _)]);
+}
+
+/// The quorum's endpoints are 500 ms away, and most events or items fail.
+#[test]
+fn distant_endpoints_delay_runs_that_skip_failures_and_do_not_stop_them() {
+    for case in ["9900899", "10100753", "9500239"] {
+        pass(case, &[]);
+    }
+}
+
 /// The five are: the slot's logs; the account's nonce, funds and session; the dry runs, which depend on both; the
 /// submitter's simulation; and the transaction. A script's read adds one, and so does an execution in the pin's own block.
 #[test]

@@ -13,6 +13,9 @@ const QUORUMS: [&str; 6] =
     ["40,40,40,0", "40,120,120,0", "40,400,400,0", "40,400,40,0", "40,40,120,120", "40,40,120,120,400,0,0"];
 /// The first operator's endpoint is far away.
 const REMOTE: &str = "--first-remote 200";
+/// The share of the needed operator's rate that a quorum must reach, and the share if that operator is remote or limited.
+const TARGET: f64 = 0.9;
+const REMOTE_TARGET: f64 = 0.85;
 /// A steady load is measured after its first quarter. On a rollup, an overloaded quorum's operations take ten slots.
 const STEADY_SLOTS: usize = 48;
 
@@ -33,15 +36,16 @@ fn steady_rate(workflows: u64, speeds: &str, flags: &str) -> f64 {
     measured.iter().sum::<f64>() / measured.len() as f64
 }
 
-/// Returns the quorums that reach less than 80% of the needed operator's rate.
+/// Returns the quorums that reach less than their target.
 fn too_slow(quorums: &[&str], flags: &str, rate: impl Fn(&str, &str) -> f64) -> Vec<String> {
     let alone = rate("40", flags);
+    let target = if flags.contains(REMOTE) { REMOTE_TARGET } else { TARGET };
     let mut missed = Vec::new();
     for speeds in quorums {
         let share = rate(speeds, flags) / alone;
         let line = format!("{speeds} {flags}: {:.0}% of {alone:.1}", share * 100.0);
         println!("{line}");
-        if share < 0.8 {
+        if share < target {
             missed.push(line);
         }
     }
@@ -71,6 +75,15 @@ fn slow_attesters_work_on_the_same_batches() {
 #[test]
 fn two_faster_operators_do_not_slow_a_burst_of_conditions() {
     assert_eq!(too_slow(&["40,120,120,0"], ETHEREUM, burst_rate), [""; 0]);
+}
+
+#[test]
+fn a_minority_s_false_reports_do_not_slow_a_burst() {
+    let honest = burst_rate("40,120,120,120", ROLLUP);
+    for runs in [0, u32::MAX] {
+        let rate = burst_rate("40,120,120,120", &format!("{ROLLUP} --false-report {runs}"));
+        assert!(rate >= burst_rate("40", ROLLUP) * TARGET, "{runs}: {rate}, and {honest} without the lie");
+    }
 }
 
 #[test]
@@ -104,6 +117,6 @@ fn ten_times_the_backlog_keeps_the_rate() {
         let flags = format!("{chain} --check-percent 3");
         let rates = [400, 4_000].map(|workflows| steady_rate(workflows, "40,120,120,0", &flags));
         println!("{flags}: {rates:.1?}");
-        assert!(rates[1] >= 0.9 * rates[0], "{flags}: {rates:?}");
+        assert!(rates[1] >= 0.95 * rates[0], "{flags}: {rates:?}");
     }
 }
