@@ -26,6 +26,8 @@ use crate::{Answer, Request, Rpc, RpcError};
 const CALLER: Address = address!("d177000000000000000000000000000000000006");
 /// How long a read waits for others. Far below a node's own latency.
 const PAUSE: Duration = Duration::from_millis(1);
+/// Most calls in one request, so that its gas suffices.
+const MAX_CALLS: usize = 512;
 
 /// The answers to routine reads, in their order. Each equals that to [`Request::call`].
 pub async fn routine_reads(rpc: &Arc<Rpc>, calls: Vec<ContractCall>, block: B256) -> Vec<Answer> {
@@ -89,7 +91,7 @@ async fn answer_block(rpc: &Rpc, block: B256, mut readings: Vec<Reading>) {
     let distinct: BTreeSet<&ContractCall> = readings.iter().flat_map(|reading| &reading.calls).collect();
     let calls: Vec<ContractCall> = distinct.into_iter().cloned().collect();
     let answers = tokio::select! {
-        answers = together(rpc, &calls, block) => answers,
+        answers = join_all(calls.chunks(MAX_CALLS).map(|calls| together(rpc, calls, block))) => answers.concat(),
         _ = join_all(readings.iter_mut().map(|reading| reading.asker.closed())) => return,
     };
     let answers: BTreeMap<&ContractCall, Answer> = calls.iter().zip(answers).collect();

@@ -26,7 +26,7 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::EntryPoint::getNonceCall;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::predecessorCall;
-use ditto_chain::{Batcher, ContractsConfig, RpcError, is_throttled};
+use ditto_chain::{Batcher, ContractsConfig, RpcError, is_throttled, routine_calls};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{Region, WorkflowId};
@@ -384,11 +384,8 @@ impl Executions {
         if let Some(nonces) = self.node.rpc().stored(self.contracts.entry_point, &slots, pin).await {
             return Ok(nonces);
         }
-        let ask = |key: U256| async move {
-            let call = getNonceCall { sender: account, key: key.wrapping_to() };
-            self.node.call_at_node(self.contracts.entry_point, &call, pin).await
-        };
-        futures::future::try_join_all(keys.map(ask)).await
+        let calls = keys.map(|key| getNonceCall { sender: account, key: key.wrapping_to() });
+        routine_calls(self.node.rpc(), self.contracts.entry_point, &calls, pin).await
     }
 
     /// Reads a publication's executions from all regions of the bitmap that can have some.

@@ -102,7 +102,9 @@ pub async fn follow(mut reveal: Reveal, stop: CancellationToken) {
 impl Reveal {
     async fn check_votes(&self, head: Head) -> Result<(), RpcError> {
         let deadline = self.deadline.seconds(&self.rpc, self.attestation_center).await?;
-        let late = late_slots(&self.sent, head.timestamp, ditto_chain::round_trip(&self.rpc));
+        let interval = self.heads.followed_by(1).map_or(0, |parent| head.timestamp.saturating_sub(parent.timestamp));
+        let late =
+            late_slots(&self.sent, head.timestamp, Duration::from_secs(interval), ditto_chain::round_trip(&self.rpc));
         let is_past_deadline = |slot| {
             self.schedule.start_seconds(slot).saturating_add(deadline) <= head.timestamp && !late.contains(&slot)
         };
@@ -199,13 +201,13 @@ impl Reveal {
 }
 
 /// The slots whose votes came too late for a block of this time. Behind remote endpoints, standbys would otherwise race a
-/// working aggregator, and pay for transactions that revert.
-fn late_slots(sent: &Sent, block_seconds: u64, round_trip: Duration) -> HashSet<Slot> {
+/// working aggregator, and pay for transactions that revert. The next check comes only after the `block_interval`.
+fn late_slots(sent: &Sent, block_seconds: u64, block_interval: Duration, round_trip: Duration) -> HashSet<Slot> {
     if round_trip < REMOTE {
         return HashSet::new();
     }
     let submission = SUBMISSION + AGGREGATOR_ROUND_TRIPS * round_trip;
-    let takeover = SUBMISSION + STANDBY_ROUND_TRIPS * round_trip;
+    let takeover = block_interval + SUBMISSION + STANDBY_ROUND_TRIPS * round_trip;
     sent.cast_after(Duration::from_secs(block_seconds).saturating_sub(submission), takeover)
 }
 
@@ -259,7 +261,11 @@ mod tests {
         let batch = Arc::new(ProposedBatch { tasks: vec![task], ..(*plain.batch).clone() });
         let sent = Sent::default();
         sent.note(Arc::new(Ballot { batch, ..plain }), Deadline::after(Duration::from_secs(1_000)));
-        let waits = |block, round_trip| late_slots(&sent, block, Duration::from_millis(round_trip)).contains(&7);
+        let late = |block, interval, round_trip| {
+            late_slots(&sent, block, Duration::from_secs(interval), Duration::from_millis(round_trip)).contains(&7)
+        };
+        let waits = |block, round_trip| late(block, 2, round_trip);
+        assert!(!late(9_002, 1_000, 500), "the next block would come too late");
         assert!(waits(9_002, 500));
         assert!(!waits(9_100, 500), "the aggregator has had its time");
         assert!(!waits(9_000, 0), "the endpoint is local");

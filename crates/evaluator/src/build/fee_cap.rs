@@ -5,12 +5,14 @@
 
 use ditto_protocol::FeeCap;
 use ditto_protocol::network::NetworkConfig;
+use futures::StreamExt;
+use futures::stream::FuturesOrdered;
 
 use super::simulator::{Script, Simulator};
 use super::{Built, Evaluator, Failed};
 
-/// Most smaller operations that are tried. Bisecting 500 events takes nine; equal items need one or two.
-const MAX_SIZES: usize = 12;
+/// Most rounds of smaller operations. Bisecting 500 events takes nine; equal items need one.
+const MAX_ROUNDS: usize = 10;
 
 /// The gas of a transaction that has only this operation.
 #[must_use]
@@ -27,7 +29,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         with_first: impl Fn(usize) -> F,
     ) -> Result<Built, Failed> {
         let max_gas = FeeCap::DEFAULT.planned_gas(self.pricing.base_fee, whole.task.op.max_priority_fee);
-        let mut gas = lone_gas(&whole);
+        let gas = lone_gas(&whole);
         if gas <= max_gas {
             return Ok(whole);
         }
@@ -35,27 +37,33 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             + whole.certificate.surcharge(1)
             + self.pricing.terms.pre_verification_gas
             + self.pricing.terms.verification_gas;
+        let by_proportion = count as u64 * max_gas.saturating_sub(fixed) / gas.saturating_sub(fixed).max(1);
+        let mut sizes = first_sizes(by_proportion as usize, count);
         let mut too_many = count;
         // A script may have nothing to do for its first events.
         let mut too_few = 0;
         let mut smallest = None;
-        for _ in 0..MAX_SIZES {
+        for _ in 0..MAX_ROUNDS {
+            // At once, because at a distant endpoint they would otherwise outlast the operation's validity.
+            let mut tried: FuturesOrdered<_> = sizes.iter().map(|size| Box::pin(with_first(*size))).collect();
+            for size in sizes {
+                match tried.next().await.unwrap_or(Err(Failed::Nothing)) {
+                    Ok(built) if lone_gas(&built) <= max_gas => return Ok(built),
+                    Ok(built) => {
+                        too_many = size;
+                        smallest = Some(Box::new(built));
+                    }
+                    Err(Failed::Nothing | Failed::Refused(_) | Failed::Unproven(_)) => {
+                        too_few = size;
+                        break;
+                    }
+                    Err(failed) => return Err(failed),
+                }
+            }
             if too_few + 1 >= too_many {
                 break;
             }
-            let by_proportion = too_many as u64 * max_gas.saturating_sub(fixed) / gas.saturating_sub(fixed).max(1);
-            let size = if too_few == 0 { by_proportion as usize } else { too_few.midpoint(too_many) };
-            let size = size.clamp(too_few + 1, too_many - 1);
-            match Box::pin(with_first(size)).await {
-                Ok(built) if lone_gas(&built) <= max_gas => return Ok(built),
-                Ok(built) => {
-                    gas = lone_gas(&built);
-                    too_many = size;
-                    smallest = Some(Box::new(built));
-                }
-                Err(Failed::Nothing | Failed::Refused(_) | Failed::Unproven(_)) => too_few = size,
-                Err(failed) => return Err(failed),
-            }
+            sizes = vec![too_few.midpoint(too_many)];
         }
         // No size leaves room for a rising base fee. The smallest operation may still fit at the pin's own fee.
         let fee = self.pricing.base_fee.saturating_add(whole.task.op.max_priority_fee);
@@ -65,4 +73,14 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             _ => Ok(whole),
         }
     }
+}
+
+/// The sizes below `count` that are tried first, the largest first: the estimate, a little less, and its halves down to one.
+fn first_sizes(estimate: usize, count: usize) -> Vec<usize> {
+    let estimate = estimate.max(1).min(count.saturating_sub(1));
+    let halves = std::iter::successors(Some(estimate / 2), |size| Some(size / 2));
+    let all = [estimate, estimate - estimate.div_ceil(8)].into_iter().chain(halves);
+    let mut sizes: Vec<usize> = all.take_while(|size| *size > 0).collect();
+    sizes.dedup();
+    sizes
 }

@@ -61,17 +61,19 @@ impl<C: Simulator, S> Evaluator<'_, C, S> {
     /// The workflow's session, if it allows an operation now.
     pub(super) async fn session(&self, with_limits: bool) -> Result<Session, Failed> {
         let workflow = self.run.workflow;
+        if !with_limits {
+            return self.session_without_limits().await;
+        }
+        let limits = self.chain.limits(workflow.account, workflow.session_key);
+        let (limits, session) = futures::join!(limits, self.session_without_limits());
+        Ok(Session { limits: limits?, ..session? })
+    }
+
+    async fn session_without_limits(&self) -> Result<Session, Failed> {
+        let workflow = self.run.workflow;
         let pricing = self.pricing;
         let lane = workflow.lane(self.run.occurrence);
-        let limits = async {
-            if with_limits {
-                self.chain.limits(workflow.account, workflow.session_key).await
-            } else {
-                Ok(Limits { rules: Vec::new(), budgets: Vec::new() })
-            }
-        };
-        let standing = self.chain.standing(workflow.account, workflow.session_key, lane);
-        let (standing, limits) = futures::try_join!(standing, limits)?;
+        let standing = self.chain.standing(workflow.account, workflow.session_key, lane).await?;
         if !standing.known {
             return Err(Refusal::NoSession.into());
         }
@@ -99,7 +101,7 @@ impl<C: Simulator, S> Evaluator<'_, C, S> {
         let spare_call_gas = workflow.spare_call_gas().unwrap_or_default();
         Ok(Session {
             policy,
-            limits,
+            limits: Limits { rules: Vec::new(), budgets: Vec::new() },
             charge_target: Some(standing.chargeTarget).filter(|target| !target.is_zero()),
             gas,
             payers: Payers::Unknown,

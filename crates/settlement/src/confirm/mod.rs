@@ -191,8 +191,8 @@ impl Confirm {
             Some((_, poll)) if now < self.watched.ask_at => poll,
             cached => {
                 // Without an answer, no receipt counts as missing.
-                let hashes =
-                    self.watched.flights.iter().flat_map(|flight| flight.in_flight.submission.hashes()).collect();
+                let open = self.watched.flights.iter().filter(|flight| !flight.awaits_depth(head, &self.config));
+                let hashes = open.flat_map(|flight| flight.in_flight.submission.hashes()).collect();
                 let poll = Poll::ask(&self.rpc, self.account.address(), hashes).await?;
                 self.fill_gaps(poll.mined, head).await;
                 // Later than the next search for nonce gaps, which needs a fresh response.
@@ -203,6 +203,11 @@ impl Confirm {
         };
         let mut failed = None;
         let mut flights = std::mem::take(&mut self.watched.flights);
+        // Until they are deep enough, the account's nonce shows that they are still mined.
+        let is_resting = |flight: &mut Flight| {
+            flight.awaits_depth(head, &self.config) && flight.in_flight.submission.nonce < poll.mined
+        };
+        self.watched.flights.extend(flights.extract_if(.., is_resting));
         // Batches that a block has left out return to the submit stage in this order.
         flights.sort_by_key(Flight::valid_until);
         // Concurrently, because a missing receipt takes several requests.

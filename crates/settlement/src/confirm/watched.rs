@@ -161,6 +161,12 @@ impl Flight {
         is_left_out && (has_waited || is_priced_out || is_urgent)
     }
 
+    /// Whether it is mined, in a block that lacks its confirmations at this head.
+    pub fn awaits_depth(&self, head: Head, config: &SubmissionConfig) -> bool {
+        let stage = &self.in_flight.submission.stage;
+        matches!(stage, Stage::Mined { block, .. } if head.number.saturating_sub(*block) < config.confirmations)
+    }
+
     /// The end of its batch's validity, in Unix seconds.
     pub fn valid_until(&self) -> Option<u64> {
         self.in_flight.certified.as_ref().map(|certified| certified.batch.valid_until())

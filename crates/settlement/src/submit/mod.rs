@@ -191,7 +191,10 @@ impl Submit {
         for _ in 0..NONCE_TRIES {
             // Repeated for every nonce: one of our transactions may have been mined although its answer was lost.
             let pin_checked_at = Instant::now();
-            let Preflight { view, trial, tip, next_block } = self.preflight(certified, &data).await?;
+            let checked = self.preflight(certified, &data).await;
+            // Its operations may have expired meanwhile, which is no refusal by the chain.
+            self.ensure_in_time(certified)?;
+            let Preflight { view, trial, tip, next_block } = checked?;
             let sender = view.sender;
             let gas = trial.gas;
             let fees = self.first_fees(certified, &trial, &view.space, tip)?;

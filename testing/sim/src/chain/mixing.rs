@@ -2,6 +2,7 @@
 
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::EntryPoint::getNonceCall;
+use ditto_chain::bindings::call_each::CallEach;
 use ditto_chain::bindings::dry_run::DryRun;
 use ditto_chain::bindings::validator_module::DittoValidatorModule as Module;
 use serde::Deserialize;
@@ -35,6 +36,10 @@ impl Mixing {
 impl Reads {
     /// The kind of a call with this data.
     pub(super) fn of(data: &[u8]) -> Self {
+        if let Ok(each) = CallEach::callEachCall::abi_decode(data) {
+            let mut kinds = each.calls.iter().map(|call| Self::of(&call.data));
+            return kinds.find(|kind| *kind != Self::State).unwrap_or(Self::State);
+        }
         match data.first_chunk().copied().unwrap_or_default() {
             getNonceCall::SELECTOR | DryRun::standingCall::SELECTOR | DryRun::dryRunCall::SELECTOR => Self::Nonces,
             Module::spentCall::SELECTOR | Module::spentWordsCall::SELECTOR => Self::Executions,

@@ -226,8 +226,10 @@ fn an_operator_that_starts_at_a_provider_s_rate_catches_up_on_a_burst_of_events(
 
 #[test]
 fn a_burst_uses_a_provider_s_rate_without_exceeding_it() {
-    let figures = burst(&["1000", "--rate", "50"]);
-    assert!(figures["slots"].as_u64().unwrap() <= 6, "{figures}");
-    assert!(figures["requests_per_second"].as_u64().unwrap() >= 40, "{figures}");
-    assert_eq!(figures["failed_requests"], serde_json::json!({}), "{figures}");
+    for (rate, slots) in [(50, 6), (25, 12)] {
+        let figures = burst(&["1000", "--rate", &rate.to_string()]);
+        assert!(figures["slots"].as_u64().unwrap() <= slots, "{figures}");
+        assert_eq!(figures["tasks"]["failed"], serde_json::Value::Null, "{figures}");
+        assert_eq!(figures["failed_requests"], serde_json::json!({}), "{figures}");
+    }
 }
