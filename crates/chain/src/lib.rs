@@ -124,7 +124,7 @@ cfg_select! {
         pub use reading::ContractCall;
         pub use registration::registration;
         pub use routine::{routine_call, routine_calls, routine_read, routine_reads};
-        pub use rpc::{Rpc, is_congested, is_throttled, obstacle, round_trip, yield_to_due_work};
+        pub use rpc::{Rpc, delivery_time, is_congested, is_throttled, obstacle, round_trip, yield_to_due_work};
         pub use rules::task_rule;
         pub use sets::{SetError, SetReader, TakesOver};
         pub use stall::Stall;

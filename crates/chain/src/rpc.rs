@@ -78,6 +78,13 @@ pub fn round_trip(rpc: &Rpc) -> Duration {
     next(&rpc.endpoints(), None, &[]).map_or(Duration::ZERO, |(endpoint, _)| endpoint.round_trip())
 }
 
+/// The time until a request reaches that endpoint, with its wait for the rate limit.
+#[must_use]
+pub fn delivery_time(rpc: &Rpc) -> Duration {
+    let time = |(endpoint, _): (&Endpoint, _)| endpoint.queue_time() + endpoint.round_trip() / 2;
+    next(&rpc.endpoints(), None, &[]).map_or(Duration::ZERO, time)
+}
+
 /// Whether recent batches have waited for that endpoint's rate limit.
 #[must_use]
 pub fn is_throttled(rpc: &Rpc) -> bool {

@@ -387,7 +387,9 @@ impl Announcement {
         let (table, changes) = self.rules_for(network);
         let lines = extension_lines(&Addresses::default(), &changes);
         if network.adopt_table(&table) {
-            tracing::info!(rules = %json!(table), "adopted the announced rules of the network");
+            // Outside the macro, because it makes hash tables. In a simulation, the log level would otherwise change their order.
+            let rules = json!(table);
+            tracing::info!(%rules, "adopted the announced rules of the network");
         }
         let founding = self.announced().map_or_default(|layers| layers.names_in("chains"));
         // An empty text announces nothing.
@@ -406,7 +408,8 @@ impl Announcement {
         let is_good = self.text.is_some() && extensions.check_builders(self.chain).is_ok();
         let route = if is_good { extensions.submission } else { previous.clone().unwrap_or_default() };
         if previous.unwrap_or_default() != route {
-            tracing::info!(route = %json!(route), "the network announces a route, for submitters without their own");
+            let route = json!(route);
+            tracing::info!(%route, "the network announces a route, for submitters without their own");
         }
         adopt_route(&network.adopted, route);
     }

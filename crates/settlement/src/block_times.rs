@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ditto_chain::{Heads, Rpc, round_trip};
+use ditto_chain::{Heads, Rpc, delivery_time};
 
 /// Number of recent block intervals that are considered.
 const PAUSES: u64 = 4;
@@ -14,7 +14,7 @@ const STAGGER_DIVISOR: u32 = 4;
 
 /// Whether a validity that ends with the second `until` is over in the first block after a transaction reaches the endpoint.
 pub(crate) fn is_too_late(rpc: &Rpc, heads: &Heads, now_ms: u64, until: u64) -> bool {
-    let arrival = Duration::from_millis(now_ms) + round_trip(rpc) / 2;
+    let arrival = Duration::from_millis(now_ms) + delivery_time(rpc);
     !BlockTimes::from_heads(heads).can_include(arrival, until)
 }
 

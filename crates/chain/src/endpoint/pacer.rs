@@ -2,6 +2,7 @@
 
 use std::num::NonZeroU32;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use metrics::Counter;
@@ -18,16 +19,36 @@ pub(super) struct Pacer {
     pace: Mutex<Pace>,
     /// Held for the batch that waits for the pace.
     turn: tokio::sync::Mutex<()>,
+    /// The requests of the batches that wait.
+    queued: AtomicUsize,
     /// When a batch last waited for it.
     last_wait: Mutex<Option<Instant>>,
     /// Counts the batches that have waited.
     waits: Counter,
 }
 
+/// Counts a batch's requests as queued while it lives.
+struct Queued<'a> {
+    count: &'a AtomicUsize,
+    requests: usize,
+}
+
+impl Drop for Queued<'_> {
+    fn drop(&mut self) {
+        self.count.fetch_sub(self.requests, Ordering::Relaxed);
+    }
+}
+
 impl Pacer {
     pub(super) fn new(configured: Option<NonZeroU32>, waits: Counter) -> Arc<Self> {
         let pace = Mutex::new(Pace::new(configured, now()));
-        Arc::new(Self { pace, turn: tokio::sync::Mutex::default(), last_wait: Mutex::default(), waits })
+        Arc::new(Self {
+            pace,
+            turn: tokio::sync::Mutex::default(),
+            queued: AtomicUsize::new(0),
+            last_wait: Mutex::default(),
+            waits,
+        })
     }
 
     /// Returns when this many requests may be sent.
@@ -42,6 +63,8 @@ impl Pacer {
     }
 
     async fn wait_in_turn(self: Arc<Self>, requests: usize) {
+        self.queued.fetch_add(requests, Ordering::Relaxed);
+        let _queued = Queued { count: &self.queued, requests };
         let _turn = self.turn.lock().await;
         let mut has_waited = false;
         loop {
@@ -56,6 +79,12 @@ impl Pacer {
     /// Requests per second; `None` without a limit.
     pub(super) fn rate(&self) -> Option<f64> {
         self.pace.lock().rate(now())
+    }
+
+    /// How long a further request would wait behind the others.
+    pub(super) fn queue_time(&self) -> Duration {
+        let queued = self.queued.load(Ordering::Relaxed);
+        self.rate().map_or(Duration::ZERO, |rate| Duration::from_secs_f64((queued + 1) as f64 / rate))
     }
 
     pub(super) fn answered(&self, requests: usize) {
@@ -100,6 +129,8 @@ mod tests {
         pacer.wait(10).await;
         let mut parked = pacer.wait(10).boxed();
         assert!((&mut parked).now_or_never().is_none());
+        tokio::task::yield_now().await;
+        assert_eq!(pacer.queue_time(), Duration::from_millis(1_100));
         assert!(tokio::time::timeout(Duration::from_secs(3), pacer.wait(10)).await.is_ok());
     }
 

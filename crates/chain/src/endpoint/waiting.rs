@@ -81,6 +81,11 @@ impl Endpoint {
         self.pacer.has_throttled()
     }
 
+    /// How long a request would wait for the rate now.
+    pub(crate) fn queue_time(&self) -> Duration {
+        self.pacer.queue_time()
+    }
+
     /// Whether recent batches have waited for the rate, or queued at the node.
     pub(crate) fn is_congested(&self) -> bool {
         self.is_throttled() || self.round_trips.queueing() > QUEUEING

@@ -172,8 +172,6 @@ impl Submit {
         // Before the checks, which would otherwise age meanwhile.
         self.wait_for_earlier(place.until_no_gap()).await;
         let mut place = Some(place);
-        let _turn = self.backlog.turns.wait(&self.rpc).await;
-        self.ensure_in_time(certified)?;
         let turn = self.ensure_may_submit(certified).await?;
         let data = call::submit(certified);
         if self.backlog.skipped.holds_back(self.clock.now_ms() / 1_000, || compressed_bytes(&data)) {
@@ -189,9 +187,12 @@ impl Submit {
             self.ensure_room(certified, &view, nonce.unwrap_or_default(), bid, inherited)?;
         }
         for _ in 0..NONCE_TRIES {
+            let check_turn = self.backlog.turns.wait(&self.rpc).await;
+            self.ensure_in_time(certified)?;
             // Repeated for every nonce: one of our transactions may have been mined although its answer was lost.
             let pin_checked_at = Instant::now();
             let checked = self.preflight(certified, &data).await;
+            drop(check_turn);
             // Its operations may have expired meanwhile, which is no refusal by the chain.
             self.ensure_in_time(certified)?;
             let Preflight { view, trial, tip, next_block } = checked?;

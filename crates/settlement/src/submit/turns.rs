@@ -1,10 +1,10 @@
-//! Limits the certificates that are checked and sent at once while the endpoint limits the rate. Otherwise a transaction would
+//! Limits the certificates that are checked at once while the endpoint limits the rate. Otherwise a transaction would
 //! wait behind the checks of all others, and arrive after its validity.
 
 use ditto_chain::{Rpc, is_throttled};
 use tokio::sync::{Semaphore, SemaphorePermit};
 
-/// One certificate's transaction is sent while the next one is checked.
+/// With one, the endpoint would idle while an answer travels.
 const AT_ONCE: usize = 2;
 
 #[derive(Debug)]

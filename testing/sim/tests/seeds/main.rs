@@ -170,6 +170,14 @@ fn a_replay_with_its_log_is_the_same_run() {
     assert!(plain.contains(" executed, ") && logged.ends_with(&plain), "{plain}");
 }
 
+/// This network has announcements, restarts and a limited provider.
+#[test]
+fn the_log_level_does_not_change_a_run() {
+    let replay = ["--case", "193", "--log"];
+    let traced = Command::new(env!("CARGO_BIN_EXE_ditto-sim")).args(replay).env("RUST_LOG", "trace").output().unwrap();
+    assert!(traced.stdout.ends_with(pass("193", &[]).as_bytes()));
+}
+
 #[test]
 fn equal_seeds_give_equal_runs_that_keep_to_the_invariants() {
     let run = Command::new(env!("CARGO_BIN_EXE_ditto-sim"))
