@@ -6,8 +6,10 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use alloy::hex;
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::EntryPoint::getNonceCall;
+use ditto_chain::bindings::call_each::CallEach;
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::bindings::dry_run::DryRun;
 use serde::Deserialize;
@@ -19,7 +21,10 @@ const PROCESSORS: usize = 2;
 /// A check reads its workflow's nonce in each of the accounts' layouts.
 const NONCES_PER_CHECK: u64 = 3;
 /// The address of the operators' loader of storage slots, as requests spell it.
-const LOADER: &str = "\"to\":\"0xd177000000000000000000000000000000000003\"";
+const LOADER: &str = "d177000000000000000000000000000000000003";
+/// The selector of a call that proves its block. Two words and the real call's address follow, and then that call's data.
+const PROVER: &str = "d1772935";
+const WORD_DIGITS: usize = 64;
 
 /// The times that work takes, in nanoseconds.
 #[derive(Clone, Copy, Debug)]
@@ -111,26 +116,43 @@ struct RpcRequest<'a> {
     params: &'a RawValue,
 }
 
-/// The hexadecimal digits of a call's data, and its selector.
-fn call_data(params: &str) -> Option<(&str, [u8; 4])> {
-    const NAME: &str = "\"data\":\"0x";
-    let data = params.get(params.find(NAME)? + NAME.len()..)?;
-    Some((data, u32::from_str_radix(data.get(..8)?, 16).ok()?.to_be_bytes()))
+/// A call as its request spells it, without the proof of its block.
+struct Call<'a> {
+    /// Ends with the address.
+    to: &'a str,
+    data: &'a str,
+    selector: [u8; 4],
 }
 
-/// The number of nonces that a request reads: one with `getNonce`, or one in each word of the loader's input.
-fn nonces(params: &str) -> Option<u64> {
-    let (data, selector) = call_data(params)?;
-    if params.contains(LOADER) {
-        return Some(data.find('"')? as u64 / 64);
+impl<'a> Call<'a> {
+    fn read(params: &'a str) -> Option<Self> {
+        let field = |name: &str| params.split_once(name)?.1.split('"').next();
+        let data = field("\"data\":\"0x")?;
+        let (to, data) = match data.strip_prefix(PROVER) {
+            Some(arguments) => arguments.split_at_checked(3 * WORD_DIGITS)?,
+            None => (field("\"to\":\"0x")?, data),
+        };
+        Some(Self { to, data, selector: u32::from_str_radix(data.get(..8)?, 16).ok()?.to_be_bytes() })
     }
-    Some(u64::from(selector == getNonceCall::SELECTOR))
+}
+
+/// The number of nonces that a request reads: with `getNonce`, alone or through `CallEach`, or one in each word of the
+/// loader's input.
+fn nonces(params: &str) -> Option<u64> {
+    let Call { to, data, selector } = Call::read(params)?;
+    let count = match selector {
+        _ if to.ends_with(LOADER) => data.len() / WORD_DIGITS,
+        getNonceCall::SELECTOR => 1,
+        CallEach::callEachCall::SELECTOR => data.matches(&hex::encode(getNonceCall::SELECTOR)).count(),
+        _ => 0,
+    };
+    Some(count as u64)
 }
 
 /// The number of operations that a request dry-runs. It is read from the text, because decoding thousands of operations
 /// would take a twentieth of a run.
 fn dry_runs(params: &str) -> Option<u64> {
-    let (data, selector) = call_data(params)?;
+    let Call { data, selector, .. } = Call::read(params)?;
     // The position of the operations among the call's arguments.
     let index = match selector {
         DryRun::dryRunCall::SELECTOR => 2,
@@ -144,6 +166,8 @@ fn dry_runs(params: &str) -> Option<u64> {
 
 #[cfg(test)]
 mod tests {
+    #![allow(clippy::unwrap_used)]
+
     use alloy::primitives::{Address, B256, Bytes, U256};
     use ditto_chain::Request;
 
@@ -161,6 +185,14 @@ mod tests {
         machine.ask(0, &format!("[{}]", vec![format!("{{\"params\":{params}}}"); 3].join(",")));
         assert_eq!([u64::MAX; 2].map(|until| machine.run(0, until)), [200 * MS, 260 * MS]);
         assert_eq!([210 * MS, u64::MAX].map(|until| machine.run(0, until)), [210 * MS, 410 * MS]);
+    }
+
+    #[test]
+    fn nonces_are_counted_inside_a_proved_call() {
+        let data = getNonceCall { sender: Address::ZERO, key: Default::default() }.abi_encode().into();
+        let each = CallEach::callEachCall { calls: vec![CallEach::Call { target: Address::ZERO, data }; 6] };
+        let proved = [hex::decode(PROVER).unwrap(), vec![0; 96], each.abi_encode()].concat();
+        assert_eq!(nonces(&Request::call(Address::ZERO, &proved, B256::ZERO).params), Some(6));
     }
 
     #[test]
