@@ -31,7 +31,7 @@ pub(crate) fn triggers(manifest: &Manifest) -> Vec<String> {
 pub(crate) fn limits(manifest: &Manifest) -> Option<String> {
     let parts = [
         manifest
-            .count
+            .limiting_count()
             .map(|count| format!("executes {} at most", counted(count.try_into().unwrap_or(usize::MAX), "time"))),
         manifest.interval.map(|seconds| format!("{seconds} s apart at least")),
         window(manifest.valid_after.map_or(0, |at| at.0), manifest.valid_until.map_or(0, |at| at.0)),
