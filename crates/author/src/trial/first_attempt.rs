@@ -132,8 +132,7 @@ impl Version<'_> {
         let first = self.first_allowed_slot(due_slot);
         let is_own_due_time = !workflow.is_scheduled() || self.chains.last_due_time(due_slot, due_slot).is_some();
         // Neither a feed's past values nor the time at which a block became final are kept.
-        let needs_finality = workflow.waits(self.chains.rules.target_chain).any(|wait| wait.needs_finality);
-        let is_repeatable = !workflow.uses_feeds() && !needs_finality;
+        let is_repeatable = !workflow.uses_feeds() && !workflow.needs_finality(self.chains.rules.target_chain);
         if first >= end || !is_own_due_time || !is_repeatable {
             return Ok(FirstAttempt::Undecided);
         }

@@ -45,7 +45,7 @@ impl<H: History> AtSlot<'_, H> {
 
     /// Whether one of a workflow's triggers waits for finality.
     pub(super) fn needs_finality(&self, workflow: &Workflow) -> bool {
-        workflow.waits(self.network.target_chain).any(|wait| wait.needs_finality)
+        workflow.needs_finality(self.network.target_chain)
     }
 
     /// This slot's draw. A scheduled run's first attempts use the wait itself.

@@ -34,6 +34,12 @@ impl Workflow {
         self.chains().map(move |chain| self.wait(target, chain))
     }
 
+    /// Whether one of those waits needs finalized blocks.
+    #[must_use]
+    pub fn needs_finality(&self, target: u64) -> bool {
+        self.waits(target).any(|wait| wait.needs_finality)
+    }
+
     /// Whether it has a crossing and a wait. It cannot sleep, because nothing changes when a block becomes old enough.
     #[must_use]
     pub fn has_waiting_crossing(&self, target: u64) -> bool {
