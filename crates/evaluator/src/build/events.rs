@@ -39,7 +39,7 @@ struct FailedCalls {
     calls: Vec<Call>,
     /// How many leading calls could execute, if that is known.
     valid_prefix: Option<usize>,
-    /// How many of them failed when each was tried.
+    /// About how many of them fail when each is tried.
     failures: usize,
 }
 
@@ -332,7 +332,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             // `ItemMeter` lacks the account's own code, so the real dry run decides about a revert.
             Ok(built) => {
                 return Ok(match trials.returning_false(own, session.gas)? {
-                    Some((fault, index)) => failed(fault, Some(index), trials.failures()),
+                    Some((fault, index)) => failed(fault, Some(index), trials.failures(own.len())),
                     None => Attempt::Built(Box::new(built)),
                 });
             }
@@ -357,7 +357,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             None if fitting < own.len() => (Fault::unproven(refusal, Failure::TooLarge), Some(fitting)),
             None => (Fault::blocking_run(refusal), None),
         };
-        Ok(failed(fault, valid_prefix, trials.failures()))
+        Ok(failed(fault, valid_prefix, trials.failures(own.len())))
     }
 }
 

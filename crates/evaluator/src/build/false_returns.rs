@@ -19,8 +19,11 @@ pub(super) struct CallTrials {
 }
 
 impl CallTrials {
-    pub(super) fn failures(&self) -> usize {
-        self.outcomes.iter().filter(|outcome| !outcome.ok).count()
+    /// Estimates how many of so many `calls` fail. If failures have burnt the endpoint's gas, the untried calls count too.
+    pub(super) fn failures(&self, calls: usize) -> usize {
+        let ends_with_failure = self.outcomes.last().is_some_and(|outcome| !outcome.ok);
+        let untried = if ends_with_failure { calls.saturating_sub(self.outcomes.len()) } else { 0 };
+        self.outcomes.iter().filter(|outcome| !outcome.ok).count() + untried
     }
 
     /// The fault and the index of the first call that fails, if it returns `false`. After another failure, the later outcomes
