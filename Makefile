@@ -150,7 +150,7 @@ successor: setup-scenarios programs
 
 # The third tier.
 
-FULL := sim forks guide small-jobs stake nat networks alerts clippy-wasm npm doc-tests
+FULL := sim quorum forks guide small-jobs stake nat networks alerts clippy-wasm npm doc-tests
 .PHONY: test-full
 test-full: $(FULL)
 
@@ -160,7 +160,7 @@ sim: programs
 	target/debug/ditto-sim --overload
 	target/debug/ditto-sim --full-chain
 
-# In no tier, because some quorums miss their targets: docs/design/performance.md.
+# Compares quorums of unequal operators with the slowest one that they need: docs/design/performance.md.
 .PHONY: quorum
 quorum: programs
 	cargo test --workspace --test seeds -- --ignored --nocapture

@@ -216,6 +216,7 @@ fn a_call_that_a_sequencer_skips_fails_alone_and_batches_shrink_to_its_limit() {
     let figures = burst(&Vec::from_iter(flags.split(' ')));
     let included: Vec<u64> = serde_json::from_value(figures["by_inclusion"].clone()).unwrap();
     assert!(included[55..70].iter().sum::<u64>() >= 100, "{figures}");
+    assert!(included[..70].iter().sum::<u64>() >= 400, "without the limit, about 600 execute: {figures}");
     assert!(figures["cancellations"].as_u64().unwrap() <= 12, "{figures}");
 }
 

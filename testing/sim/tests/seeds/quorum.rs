@@ -79,35 +79,41 @@ fn two_faster_operators_do_not_slow_a_burst_of_conditions() {
 
 #[test]
 fn a_minority_s_false_reports_do_not_slow_a_burst() {
-    let honest = burst_rate("40,120,120,120", ROLLUP);
+    let alone = burst_rate("40", ROLLUP);
     for runs in [0, u32::MAX] {
         let rate = burst_rate("40,120,120,120", &format!("{ROLLUP} --false-report {runs}"));
-        assert!(rate >= burst_rate("40", ROLLUP) * TARGET, "{runs}: {rate}, and {honest} without the lie");
+        assert!(rate >= alone * TARGET, "{runs}: {rate} of {alone}");
     }
+}
+
+/// Returns the quorums that miss their target on a chain.
+fn too_slow_on(chain: &str) -> Vec<String> {
+    let mut missed = Vec::new();
+    for trigger in TRIGGERS {
+        missed.extend(too_slow_under_any_load(&QUORUMS, &format!("{chain} {trigger}")));
+    }
+    for rate in ["", "--rate 25"] {
+        missed.extend(too_slow_under_any_load(&QUORUMS[1..2], &format!("{chain} {REMOTE} {rate}")));
+    }
+    missed
 }
 
 #[test]
 #[ignore = "takes minutes: make quorum"]
-fn every_quorum_reaches_most_of_the_needed_operators_rate() {
-    let mut missed = Vec::new();
-    for chain in [ETHEREUM, ROLLUP, OP_MAINNET] {
-        for trigger in TRIGGERS {
-            missed.extend(too_slow_under_any_load(&QUORUMS, &format!("{chain} {trigger}")));
-        }
-        missed.extend(too_slow_under_any_load(&QUORUMS[1..2], &format!("{chain} {REMOTE}")));
-    }
-    assert_eq!(missed, [""; 0]);
+fn every_quorum_keeps_up_with_slots_of_one_second() {
+    assert_eq!(too_slow_on(ROLLUP), [""; 0]);
 }
 
-/// An unfinished burst panics, which would hide other results. So this test is separate, and `ROLLUP` comes last.
 #[test]
 #[ignore = "takes minutes: make quorum"]
-fn a_quorum_reaches_most_of_a_rate_limited_operators_rate() {
-    let mut missed = Vec::new();
-    for chain in [ETHEREUM, OP_MAINNET, ROLLUP] {
-        missed.extend(too_slow_under_any_load(&QUORUMS[1..2], &format!("{chain} {REMOTE} --rate 25")));
-    }
-    assert_eq!(missed, [""; 0]);
+fn every_quorum_keeps_up_with_slots_of_two_seconds() {
+    assert_eq!(too_slow_on(OP_MAINNET), [""; 0]);
+}
+
+#[test]
+#[ignore = "takes minutes: make quorum"]
+fn every_quorum_keeps_up_with_slots_of_twelve_seconds() {
+    assert_eq!(too_slow_on(ETHEREUM), [""; 0]);
 }
 
 #[test]
