@@ -107,6 +107,7 @@ impl Fixture {
             ranks: Vec::new(),
             own_rank: None,
             own_index: None,
+            electorate: None,
             own_eligibility: ditto_protocol::committee::Eligibility::Attests,
             reads: Arc::new(SlotReads::new(Arc::new(BTreeMap::new()), &pins)),
             pins,
