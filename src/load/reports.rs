@@ -91,3 +91,37 @@ fn reached_by_quorum(electorate: &Electorate, mut counts: Vec<(usize, u32)>) -> 
     }
     None
 }
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use alloy::primitives::B256;
+    use ditto_protocol::bls::SecretKey;
+    use ditto_protocol::operators::OperatorSet;
+    use ditto_protocol::quorum::TaskRule;
+
+    use super::*;
+
+    fn reached(powers: [u128; 4], counts: &[u32]) -> Option<u32> {
+        let member = |(byte, power)| {
+            let address = Address::repeat_byte(byte);
+            Member {
+                controller: address,
+                signer: address,
+                power,
+                key: SecretKey::derive(&[byte; 32]).unwrap().public(),
+            }
+        };
+        let set = OperatorSet::new(1, (1..).zip(powers).map(member).collect(), B256::ZERO);
+        reached_by_quorum(&Electorate::new(&set, &TaskRule::default(), 0), counts.iter().copied().enumerate().collect())
+    }
+
+    #[test]
+    fn the_limit_is_that_of_the_slowest_member_that_a_quorum_needs() {
+        assert_eq!(reached([1; 4], &[40, 400, 120, 10]), Some(40));
+        assert_eq!(reached([1; 4], &[40, 400, 120, 0]), Some(40), "a minority cannot lower it");
+        assert_eq!(reached([1; 4], &[40, 40, 40, u32::MAX]), Some(40), "nor raise it");
+        assert_eq!(reached([1, 1, 1, 3], &[40, 400, 120, 10]), Some(10));
+        assert_eq!(reached([1; 4], &[40, 400]), None);
+    }
+}

@@ -118,6 +118,7 @@ fn context(slot: Slot, signers: &[PrivateKeySigner]) -> Arc<SlotContext> {
         round_trip: Duration::ZERO,
         own_rank: None,
         own_index: Some(2),
+        electorate: None,
         own_eligibility: ditto_protocol::committee::Eligibility::Attests,
         funds: Default::default(),
         room: Arc::default(),
