@@ -126,6 +126,10 @@ impl Simulator for AtPin<'_> {
     fn expected_call_gas(&self) -> Option<u64> {
         self.expected_call_gas
     }
+
+    fn is_distant(&self) -> bool {
+        !self.context.round_trip.is_zero()
+    }
 }
 
 impl AtPin<'_> {

@@ -9,4 +9,9 @@ use futures::future::BoxFuture;
 pub trait MockTransport: Debug + Send + Sync {
     /// The answer of the endpoint at this URL to a JSON-RPC body, or the reason why there is none.
     fn answer<'a>(&'a self, node: &'a Url, body: String) -> BoxFuture<'a, Result<Vec<u8>, String>>;
+
+    /// Whether it answers a call of `CallEach`. Otherwise routine reads are sent one by one.
+    fn combines_calls(&self) -> bool {
+        false
+    }
 }

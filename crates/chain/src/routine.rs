@@ -31,8 +31,9 @@ const MAX_CALLS: usize = 512;
 
 /// The answers to routine reads, in their order. Each equals that to [`Request::call`].
 pub async fn routine_reads(rpc: &Arc<Rpc>, calls: Vec<ContractCall>, block: B256) -> Vec<Answer> {
+    let combines_calls = rpc.mock_transport.as_ref().is_none_or(|transport| transport.combines_calls());
     // An endpoint with false state may be the one that would answer.
-    if calls.is_empty() || rpc.endpoints().iter().any(Endpoint::has_false_state) {
+    if calls.is_empty() || !combines_calls || rpc.endpoints().iter().any(Endpoint::has_false_state) {
         return separately(rpc, &calls, block).await;
     }
     let count = calls.len();

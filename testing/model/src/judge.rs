@@ -12,8 +12,6 @@ use crate::violation::{Reason, Violation};
 
 /// The slots in which a first attempt succeeds, even if a block is missed.
 const PROMPT_SLOTS: u64 = 3;
-/// A run that needs a working event in its slot's sample executes in this many attempts whose samples have one.
-const WITNESSED_ATTEMPTS: u64 = 2;
 
 /// When an owed run counts as lost.
 #[derive(Clone, Debug)]
@@ -82,8 +80,8 @@ impl History {
         patience: &Patience,
     ) -> Result<(), Violation> {
         let mut waited = 0;
-        // The slots of that wait whose samples had a witness, by their place in the period. One place is that of the attempts.
-        let mut witnessed = vec![0; self.period as usize];
+        // For each place in the period, whether a slot of that wait had a witness in its sample. One is that of the attempts.
+        let mut witnessed = vec![false; self.period as usize];
         let mut waiting_for = None;
         let mut did_not_fire = None;
         let first = slots.start.max(patience.healthy.start.saturating_sub(patience.max_age));
@@ -110,9 +108,8 @@ impl History {
             let run = owed.ok().filter(|run| can_execute && is_open(run));
             waiting_for = run.as_ref().map(|run| run.due);
             let finds_witness = run.as_ref().and_then(|run| run.finds_witness(slot));
-            let enough = WITNESSED_ATTEMPTS.min(patience.slots);
-            let was_possible = finds_witness.is_none() || witnessed.iter().all(|slots| *slots >= enough);
-            witnessed[(slot % self.period) as usize] += u64::from(finds_witness != Some(false));
+            let was_possible = finds_witness.is_none() || patience.slots == 0 || !witnessed.contains(&false);
+            witnessed[(slot % self.period) as usize] |= finds_witness != Some(false);
             match run {
                 Some(run) if waited >= patience.slots && was_possible => {
                     return Err(Violation::Lost { slot, due: run.due, events: run.events.len() + run.items.len() });
@@ -123,7 +120,7 @@ impl History {
                 Some(_) => waited += 1,
                 None => {
                     waited = 0;
-                    witnessed.fill(0);
+                    witnessed.fill(false);
                 }
             }
         }

@@ -27,6 +27,10 @@ pub struct Endpoint {
 type Answer = Result<Vec<u8>, String>;
 
 impl MockTransport for Endpoint {
+    fn combines_calls(&self) -> bool {
+        true
+    }
+
     fn answer<'a>(&'a self, _node: &'a Url, body: String) -> BoxFuture<'a, Answer> {
         tracing::trace!(chain = self.chain, %body, "request");
         let (answer, answered) = oneshot::channel();

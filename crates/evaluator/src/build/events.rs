@@ -4,6 +4,7 @@
 //! again with fewer. The place of the first bad call shows how many to try.
 
 use std::collections::HashMap;
+use std::ops::Range;
 
 use alloy::primitives::B256;
 use ditto_sandbox_api::Call;
@@ -145,9 +146,9 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                 None => count = (2 * idle).min(open),
                 Some((fails, failed_calls)) if idle + 1 < fails => {
                     count = if idle == 0 { next_count(fails, &failed_calls) } else { idle.midpoint(fails) };
-                    if count == 1 && known.is_empty() && failed_calls.failures > 1 {
-                        let events = failed_calls.failures.min(open);
-                        known = Box::pin(self.look_ahead(session, passed.count, events, runs_left)).await;
+                    if count == 1 && known.is_empty() && failed_calls.failures > 1 && self.looks_ahead() {
+                        let events = passed.count..passed.count + failed_calls.failures.min(open);
+                        known = Box::pin(self.look_ahead(session, events, fails, runs_left)).await;
                     }
                     failing = Some((fails, failed_calls));
                 }
@@ -169,19 +170,18 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         (self.run.owed.logs.len() - passed).min(self.max_size_after_reverts())
     }
 
-    /// Makes at once the attempts that the search makes in turn if the next `events` all fail: it tries each one alone, and
-    /// then the rest. At a distant endpoint, their round trips would together outlast the operation's validity.
+    fn looks_ahead(&self) -> bool {
+        self.chain.is_distant() && self.skips_failures() && !self.skips_first()
+    }
+
+    /// Makes at once up to `runs` attempts that the search makes in turn if these `events` all fail: it tries each one alone,
+    /// and then `size` later ones. At a distant endpoint, their round trips would together outlast the operation's validity.
     ///
     /// This does not change the result, because an attempt that fails here fails with the passed events' skip records too.
-    async fn look_ahead(&self, session: &Session, passed: usize, events: usize, runs: usize) -> KnownFailures {
-        let mut known = KnownFailures::new();
-        if !self.skips_failures() || self.skips_first() {
-            return known;
-        }
-        let pair = |index: usize| [(index, 1), (index + 1, self.most_events(index + 1))];
-        let mut parts = Vec::from_iter((passed..passed + events).flat_map(pair).filter(|(_, count)| *count > 0));
-        // The last rest may work, and then needs its skip records.
-        parts.pop_if(|(start, _)| *start == passed + events);
+    async fn look_ahead(&self, session: &Session, events: Range<usize>, size: usize, runs: usize) -> KnownFailures {
+        let pair = |index: usize| [(index, 1), (index + 1, self.most_events(index + 1).min(size))];
+        // The attempt after the last event may work, and then needs its skip records.
+        let mut parts = Vec::from_iter(events.clone().flat_map(pair).filter(|(start, _)| events.contains(start)));
         parts.dedup();
         let mut attempts = FuturesOrdered::new();
         for (start, count) in parts.into_iter().take(runs) {
@@ -191,6 +191,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                 (start, count, self.attempt(session, &before, count, ran).await)
             });
         }
+        let mut known = KnownFailures::new();
         // The search repeats an attempt with any other result, and reports its error.
         while let Some((start, count, Ok(Attempt::Failed(failed_calls)))) = attempts.next().await {
             let first_event_works = failed_calls.valid_events(count) > 0;

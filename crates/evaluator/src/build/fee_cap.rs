@@ -5,8 +5,7 @@
 
 use ditto_protocol::FeeCap;
 use ditto_protocol::network::NetworkConfig;
-use futures::StreamExt;
-use futures::stream::FuturesOrdered;
+use futures::{StreamExt, stream};
 
 use super::simulator::{Script, Simulator};
 use super::{Built, Evaluator, Failed};
@@ -44,8 +43,10 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let mut too_few = 0;
         let mut smallest = None;
         for _ in 0..MAX_ROUNDS {
-            // At once, because at a distant endpoint they would otherwise outlast the operation's validity.
-            let mut tried: FuturesOrdered<_> = sizes.iter().map(|size| Box::pin(with_first(*size))).collect();
+            // At a distant endpoint, one size after the other would outlast the operation's validity.
+            let at_once = if self.chain.is_distant() { sizes.len().max(1) } else { 1 };
+            let trials = Vec::from_iter(sizes.iter().map(|size| Box::pin(with_first(*size))));
+            let mut tried = stream::iter(trials).buffered(at_once);
             for size in sizes {
                 match tried.next().await.unwrap_or(Err(Failed::Nothing)) {
                     Ok(built) if lone_gas(&built) <= max_gas => return Ok(built),

@@ -62,6 +62,12 @@ pub trait Simulator {
     fn expected_call_gas(&self) -> Option<u64> {
         None
     }
+
+    /// Whether a round trip takes so long that trials are worth making before they are known to be needed. It never changes
+    /// the result.
+    fn is_distant(&self) -> bool {
+        false
+    }
 }
 
 /// A workflow's script, with the input of one occurrence.

@@ -57,5 +57,5 @@ fn a_run_may_wait_longer_only_if_a_sample_of_its_events_may_lack_a_witness() {
             other => panic!("{other:?}"),
         }
     };
-    assert_eq!([2, 8, 16, 32].map(lost_in), [48, 48, 56, 72]);
+    assert_eq!([2, 8, 16, 32].map(lost_in), [48, 48, 48, 69]);
 }

@@ -55,6 +55,9 @@ impl Provider {
     fn result(&mut self, request: &Value) -> Value {
         let number = |value: &Value| serde_json::from_value::<U64>(value.clone()).unwrap().to::<u64>();
         let parameter = &request["params"][0];
+        if request["method"] == "eth_chainId" {
+            return json!("0x1");
+        }
         if request["method"] != "eth_getLogs" {
             return json!({ "hash": self.block(number(parameter)).hash, "number": parameter });
         }

@@ -321,6 +321,11 @@ impl Ledger {
 }
 
 impl Simulator for Ledger {
+    /// So that the tests cover the trials that are made ahead.
+    fn is_distant(&self) -> bool {
+        true
+    }
+
     async fn standing(&self, _: Address, _: Address, _: u32) -> Result<Standing, RpcError> {
         Ok(self.standing.clone())
     }
