@@ -246,7 +246,7 @@ async fn ranges_that_were_read_are_kept_when_a_later_one_fails() {
     node.chain().broken_from = None;
     node.chain().asked.clear();
     let (workflows, asked) = node.sync(&mut registry, 5_000).await.unwrap();
-    assert_eq!((workflows, asked), (vec![1, 2, 3], vec![(4_997, 5_000)]), "only the newest blocks are read again");
+    assert_eq!((workflows, asked), (vec![1, 2, 3], vec![(5_000, 5_000)]), "only the failed block is read again");
     assert_eq!(
         registry.workflows().map(|workflow| workflow.published_at).max(),
         Some(4_500),
