@@ -12,6 +12,7 @@ mod review;
 
 use std::cmp::Reverse;
 use std::collections::{HashMap, HashSet};
+use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, U256};
@@ -92,6 +93,7 @@ pub(crate) struct Batch {
     pin: BlockNumHash,
     /// The time of its pin.
     valid_after: u64,
+    overdue_at: u64,
     valid_until: u64,
     largest: Operation,
 }
@@ -106,8 +108,8 @@ struct Operation {
 }
 
 impl ByteLimit {
-    /// Watches the approved tasks of a batch.
-    pub(crate) fn approved(&self, tasks: &[&Task], pin: Head) {
+    /// Watches the approved tasks of a batch, whose slot has this `extension` for a distant endpoint.
+    pub(crate) fn approved(&self, tasks: &[&Task], pin: Head, extension: Duration) {
         let sizes: Vec<usize> = tasks.iter().map(|task| compressed_bytes(&task.op.call_data)).collect();
         let Some((task, size)) = tasks.iter().zip(&sizes).max_by_key(|(_, size)| **size) else { return };
         let largest = Operation {
@@ -121,7 +123,9 @@ impl ByteLimit {
         if (tasks.len() > 1 || bytes > SMALL_BATCH_BYTES) && state.approved.len() < MAX_RECORDS {
             let ConsentTerms { valid_after, valid_until, .. } = task.terms;
             let pin = BlockNumHash::new(pin.number, pin.hash);
-            state.approved.push(Batch { bytes, pin, valid_after, valid_until, largest });
+            let overdue_at =
+                (valid_after + OVERDUE_SECONDS + extension.as_secs()).min(valid_until + CANCELLATION_SECONDS);
+            state.approved.push(Batch { bytes, pin, valid_after, overdue_at, valid_until, largest });
         }
     }
 
@@ -141,7 +145,7 @@ impl ByteLimit {
         let since = state.lowered.map_or(0, |lowered| lowered.time + 1);
         state.approved.retain(|batch| batch.valid_after >= since);
         let mut overdue = state.approved.clone();
-        overdue.retain(|batch| batch.valid_after + OVERDUE_SECONDS <= time);
+        overdue.retain(|batch| batch.overdue_at <= time);
         overdue.sort_by_key(|batch| Reverse(batch.bytes));
         state.approved.retain(|batch| time < batch.valid_until + CANCELLATION_SECONDS);
         overdue
@@ -180,7 +184,7 @@ impl State {
     }
 
     fn forget_overdue(&mut self, time: u64) {
-        self.approved.retain(|batch| time < batch.valid_after + OVERDUE_SECONDS);
+        self.approved.retain(|batch| time < batch.overdue_at);
     }
 
     /// The size of the largest batch that was seen to execute since this time.

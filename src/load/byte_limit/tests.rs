@@ -32,7 +32,7 @@ fn small_tasks(count: u64, proposed: u64) -> Vec<Task> {
 
 /// Approves a batch, and returns it when it has expired; `None` if it does not count.
 fn expired(limit: &ByteLimit, tasks: &[Task]) -> Option<Batch> {
-    limit.approved(&Vec::from_iter(tasks), SlotContext::bare(1).head);
+    limit.approved(&Vec::from_iter(tasks), SlotContext::bare(1).head, Duration::ZERO);
     limit.overdue(tasks[0].terms.valid_until + CANCELLATION_SECONDS).pop()
 }
 

@@ -301,7 +301,7 @@ impl Judge {
                 if context.bytes.get().is_some() {
                     let tasks = batch.tasks.iter().zip(&verdicts.0);
                     let approved = tasks.filter(|(_, verdict)| **verdict == Verdict::Approve).map(|(task, _)| task);
-                    self.byte_limit.approved(&Vec::from_iter(approved), context.head);
+                    self.byte_limit.approved(&Vec::from_iter(approved), context.head, context.extension);
                 }
                 if let Some(elected) = context.ranks.first().and_then(|index| context.set.members.get(*index))
                     && elected.signer == batch.proposal.performer

@@ -14,6 +14,7 @@
 use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
 use std::ops::{Index, IndexMut};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use ditto_protocol::clock::Slot;
@@ -32,6 +33,8 @@ pub(super) const LARGEST_PART: usize = 4_096;
 const HISTORY_READS: usize = 16;
 /// The time from a run's start to its result, on a busy machine.
 const BUSY_RUN: Duration = Duration::from_secs(1);
+/// One own run begins after this many proposed ones, so that a performer cannot starve the others' lists.
+const PROPOSED_IN_A_ROW: usize = 15;
 
 /// The queues of the open slots.
 #[derive(Default)]
@@ -39,6 +42,8 @@ pub(crate) struct Queues {
     slots: Mutex<BTreeMap<Slot, Arc<RunQueue>>>,
     /// Notified when a run has become ready.
     ready: Arc<Notify>,
+    /// The proposed runs that were taken since the last own one.
+    proposed_in_a_row: AtomicUsize,
 }
 
 /// The queue of one slot.
@@ -215,9 +220,13 @@ impl Queues {
         let has_time = |queue: &&Arc<RunQueue>| {
             origin == Origin::Own || queue.context.results_until.remaining().is_none_or(|left| left > BUSY_RUN)
         };
-        let needs_tip = origin == Origin::Own && slots.values().any(|queue| queue.has_proposed_run());
+        let in_a_row = self.proposed_in_a_row.load(Ordering::Relaxed);
+        let may_wait = origin == Origin::Own && in_a_row < PROPOSED_IN_A_ROW;
+        let needs_tip = may_wait && slots.values().any(|queue| queue.has_proposed_run());
         let mut in_order = slots.values().filter(has_time).chain(slots.values());
-        in_order.find_map(|queue| Some((queue.clone(), queue.pop(origin, needs_tip)?)))
+        let next = in_order.find_map(|queue| Some((queue.clone(), queue.pop(origin, needs_tip)?)))?;
+        self.proposed_in_a_row.store(if origin == Origin::Own { 0 } else { in_a_row + 1 }, Ordering::Relaxed);
+        Some(next)
     }
 }
 

@@ -56,7 +56,8 @@ impl Selection<'_> {
     fn checkable_after(&self, tipped: usize, routine: usize) -> usize {
         let Some(checkable) = self.checkable else { return routine };
         let left = checkable.max(LEAST_CHECKABLE).saturating_sub(self.seen.len() + tipped);
-        if left < routine.min(LEAST_CHECKABLE) { 0 } else { left }
+        let is_small_rest = !self.seen.is_empty() && left < routine.min(LEAST_CHECKABLE);
+        if is_small_rest { 0 } else { left }
     }
 
     /// Of the operations in flight, those that may execute before this proposal: one for each nonce.

@@ -76,7 +76,6 @@ mod tests {
         }
     }
 
-    /// No test runs them, because they stop executing.
     #[test]
     fn three_cases_have_endpoints_half_a_second_away() {
         for name in ["9900899", "10100753", "9500239"] {

@@ -10,6 +10,7 @@ use alloy::primitives::B256;
 use ditto_sandbox_api::Call;
 use ditto_sandbox_api::outcome::Outcome;
 use futures::StreamExt;
+use futures::lock::Mutex;
 use futures::stream::FuturesOrdered;
 
 use super::failures::{Blame, Fault, estimated_limit};
@@ -42,6 +43,14 @@ struct FailedCalls {
     valid_prefix: Option<usize>,
     /// About how many of them fail when each is tried.
     failures: usize,
+    /// Whether they fail in the same way after any passed events. Those events' skip records can cause other refusals.
+    is_independent: bool,
+}
+
+impl From<FailedCalls> for Attempt {
+    fn from(failed_calls: FailedCalls) -> Self {
+        Self::Failed(Box::new(failed_calls))
+    }
 }
 
 impl FailedCalls {
@@ -131,7 +140,9 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             match attempt {
                 Attempt::Built(built) => {
                     let passed = &*passed;
-                    return self.within_fee_cap(*built, count, |count| self.with_first(session, passed, count)).await;
+                    let sandbox = Mutex::new(());
+                    let with_first = |count| self.with_first(session, passed, count, &sandbox);
+                    return self.within_fee_cap(*built, count, with_first).await;
                 }
                 Attempt::Idle if count == open => return Err(Failed::Nothing),
                 Attempt::Idle => idle = count,
@@ -177,7 +188,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     /// Makes at once up to `runs` attempts that the search makes in turn if these `events` all fail: it tries each one alone,
     /// and then `size` later ones. At a distant endpoint, their round trips would together outlast the operation's validity.
     ///
-    /// This does not change the result, because an attempt that fails here fails with the passed events' skip records too.
+    /// This does not change the result, because it keeps only the failures that do not depend on the passed events.
     async fn look_ahead(&self, session: &Session, events: Range<usize>, size: usize, runs: usize) -> KnownFailures {
         let pair = |index: usize| [(index, 1), (index + 1, self.most_events(index + 1).min(size))];
         // The attempt after the last event may work, and then needs its skip records.
@@ -193,7 +204,9 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         }
         let mut known = KnownFailures::new();
         // The search repeats an attempt with any other result, and reports its error.
-        while let Some((start, count, Ok(Attempt::Failed(failed_calls)))) = attempts.next().await {
+        while let Some((start, count, Ok(Attempt::Failed(failed_calls)))) = attempts.next().await
+            && failed_calls.is_independent
+        {
             let first_event_works = failed_calls.valid_events(count) > 0;
             known.insert((start, count), failed_calls);
             if first_event_works {
@@ -203,9 +216,19 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         known
     }
 
-    /// The operation for `count` events after the passed ones.
-    async fn with_first(&self, session: &Session, passed: &PassedEvents, count: usize) -> Result<Built, Failed> {
-        match self.attempt(session, passed, count, self.run_with(passed.count, count).await).await? {
+    /// The operation for `count` events after the passed ones. A run has one place in the `sandbox`, also if it tries several
+    /// sizes at once.
+    async fn with_first(
+        &self,
+        session: &Session,
+        passed: &PassedEvents,
+        count: usize,
+        sandbox: &Mutex<()>,
+    ) -> Result<Built, Failed> {
+        let place = sandbox.lock().await;
+        let ran = self.run_with(passed.count, count).await;
+        drop(place);
+        match self.attempt(session, passed, count, ran).await? {
             Attempt::Built(built) => Ok(*built),
             Attempt::Idle | Attempt::Failed(_) => Err(Failed::Nothing),
         }
@@ -268,8 +291,9 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             Outcome::NothingToDo => return Ok(Attempt::Idle),
             other => {
                 let fault = self.script_fault(&other).ok_or_else(|| outcome_failure(&other))?;
-                let failed_calls = FailedCalls { fault, calls: Vec::new(), valid_prefix: None, failures: 0 };
-                return Ok(Attempt::Failed(Box::new(failed_calls)));
+                let failed_calls =
+                    FailedCalls { fault, calls: Vec::new(), valid_prefix: None, failures: 0, is_independent: true };
+                return Ok(failed_calls.into());
             }
         };
         self.require_no_items(&calls)?;
@@ -309,15 +333,22 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         reads: B256,
     ) -> Result<Attempt, Failed> {
         let own = self.own_calls(calls);
-        let failed = |fault, valid_prefix, failures| {
-            Attempt::Failed(Box::new(FailedCalls { fault, calls: own.to_vec(), valid_prefix, failures }))
+        let failed = |fault, valid_prefix| FailedCalls {
+            fault,
+            calls: own.to_vec(),
+            valid_prefix,
+            failures: 0,
+            is_independent: false,
         };
         if self.skips_first() && !own.is_empty() {
-            return Ok(failed(Fault::reverted_on_chain(), Some(0), 0));
+            return Ok(failed(Fault::reverted_on_chain(), Some(0)).into());
         }
         let spent = match self.spend(session, &self.empty_work().spent, own) {
             Ok(spent) => spent,
-            Err(fault) => return Ok(failed(fault, Some(self.allowed_calls(session, own)), 0)),
+            Err(fault) => {
+                let allowed = self.allowed_calls(session, own);
+                return Ok(FailedCalls { is_independent: true, ..failed(fault, Some(allowed)) }.into());
+            }
         };
         // An operation without calls proves nothing about the events that failed.
         let Some(skipped) = passed.skipped(!own.is_empty()) else { return Err(Failed::Nothing) };
@@ -333,7 +364,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             // `ItemMeter` lacks the account's own code, so the real dry run decides about a revert.
             Ok(built) => {
                 return Ok(match trials.returning_false(own, session.gas)? {
-                    Some((fault, index)) => failed(fault, Some(index), trials.failures(own.len())),
+                    Some((fault, index)) => failed(fault, Some(index)).into(),
                     None => Attempt::Built(Box::new(built)),
                 });
             }
@@ -341,7 +372,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             Err(other) => return Err(other),
         };
         if !refusal.depends_on_calls() || (!may_divide && up_to_last_token(own).is_empty()) {
-            return Ok(failed(Fault::blocking_run(refusal), None, 0));
+            return Ok(failed(Fault::blocking_run(refusal), None).into());
         }
         if !may_divide {
             trials = self.try_each(session, own).await?;
@@ -353,12 +384,16 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             gas += outcome.gasUsed.saturating_to::<u64>();
             fitting += usize::from(estimated_limit(gas, fitting + 1) <= session.gas);
         }
-        let (fault, valid_prefix) = match outcomes.get(fitting).filter(|outcome| !outcome.ok) {
-            Some(outcome) => (Fault::from_outcome(outcome, &own[fitting..=fitting], session.gas), Some(fitting)),
-            None if fitting < own.len() => (Fault::unproven(refusal, Failure::TooLarge), Some(fitting)),
-            None => (Fault::blocking_run(refusal), None),
+        let failed_calls = match outcomes.get(fitting).filter(|outcome| !outcome.ok) {
+            Some(outcome) => FailedCalls {
+                failures: trials.failures(own.len()),
+                is_independent: matches!(refusal, Refusal::Reverts { .. }),
+                ..failed(Fault::from_outcome(outcome, &own[fitting..=fitting], session.gas), Some(fitting))
+            },
+            None if fitting < own.len() => failed(Fault::unproven(refusal, Failure::TooLarge), Some(fitting)),
+            None => failed(Fault::blocking_run(refusal), None),
         };
-        Ok(failed(fault, valid_prefix, trials.failures(own.len())))
+        Ok(failed_calls.into())
     }
 }
 

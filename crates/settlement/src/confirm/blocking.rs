@@ -10,6 +10,7 @@ use ditto_protocol::Chain;
 use ditto_protocol::network::{SMALL_BATCH_BYTES, compressed_bytes};
 use ditto_runtime::stage::Deadline;
 use ditto_tx::{Private, SentAt, Stage};
+use futures::TryFutureExt;
 
 use super::Confirm;
 use super::watched::Flight;
@@ -87,8 +88,9 @@ impl Confirm {
         if bytes <= SMALL_BATCH_BYTES {
             return Ok(None);
         }
-        let space = BlockSpace::read(&self.rpc, BlockNumHash::new(head.number, head.hash)).await?;
-        Ok((!space.is_contested()).then_some(bytes))
+        let reading = BlockSpace::read(&self.rpc, BlockNumHash::new(head.number, head.hash));
+        let is_contested = reading.map_ok(|space| space.is_contested());
+        Ok((!self.watched.is_contested.get(Some(head.hash), is_contested).await?).then_some(bytes))
     }
 
     /// The compressed size of the submission with this nonce.

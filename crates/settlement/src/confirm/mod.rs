@@ -230,10 +230,14 @@ impl Confirm {
         let mined = poll.mined;
         self.watched.last_response = Some((head.hash, poll));
         self.rebroadcast(head).await;
+        if let Some(error) = failed {
+            return Err(error);
+        }
+        // An endpoint that is behind does not show whether a transaction is mined.
         if self.head_age(head) <= self.config.max_head_age_seconds {
             self.cancel_blocking(mined, head).await?;
         }
-        failed.map_or(Ok(()), Err)
+        Ok(())
     }
 
     fn idle_pause(&self) -> Duration {

@@ -31,6 +31,8 @@ pub struct Watched {
     pub(super) last_response: Option<(B256, Poll)>,
     /// The number of the account's transactions up to the head.
     pub(super) mined: AtHead<U64>,
+    /// Whether transactions compete for the recent blocks' room.
+    pub(super) is_contested: AtHead<bool>,
     /// When one of its transactions was last seen mined.
     pub(super) last_mined: Option<SentAt>,
     /// When to ask them again without a new head.
@@ -62,6 +64,7 @@ impl Default for Watched {
             pager: LogPager::default(),
             last_response: None,
             mined: AtHead::default(),
+            is_contested: AtHead::default(),
             last_mined: None,
             ask_at: now,
             poll_at: now,

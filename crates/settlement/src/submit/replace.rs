@@ -19,14 +19,6 @@ struct Replacement {
 impl Submit {
     /// Replaces a stuck transaction. One with an `obstruction` is cancelled, even if its certificate could still execute.
     pub(super) async fn replace(&self, mut flight: InFlight, obstruction: Option<Obstruction>) -> Outcome {
-        if let (Some(Obstruction::Skipped { bytes }), Some(certified)) = (obstruction, &flight.certified) {
-            // By then, the batches that were proposed before performers learned of it have expired.
-            let validity = certified
-                .batch
-                .valid_until()
-                .saturating_sub(self.clock.schedule().start_seconds(certified.batch.slot()));
-            self.backlog.skipped.record(bytes, self.clock.now_ms() / 1_000 + validity);
-        }
         let outcome = self.try_replace(&mut flight, obstruction).await;
         self.watch(Watch::Flight(flight)).await;
         outcome
@@ -93,6 +85,15 @@ impl Submit {
                 tracing::error!(nonce, %error, "cannot send a replacement");
                 return "not_replaced";
             }
+        }
+        // Only now, because an endpoint that lags may have hidden its block.
+        if let (Some(Obstruction::Skipped { bytes }), Some(certified)) = (obstruction, &flight.certified) {
+            // By then, the batches that were proposed before performers learned of it have expired.
+            let validity = certified
+                .batch
+                .valid_until()
+                .saturating_sub(self.clock.schedule().start_seconds(certified.batch.slot()));
+            self.backlog.skipped.record(bytes, self.clock.now_ms() / 1_000 + validity);
         }
         if call.cancels {
             self.backlog.sent(nonce, Bid { gas_limit: call.gas, gas_used: call.gas, tip: fees.priority });

@@ -1,13 +1,14 @@
 //! Holds back certificates that are about as large as one that a sequencer has skipped. Each would block the later nonces again.
 
+use ditto_protocol::network::SMALL_BATCH_BYTES;
 use parking_lot::Mutex;
 
 /// Whether a transaction would probably be skipped like one of `skipped` bytes. A proposal's full batches differ a little.
 pub(crate) fn is_as_large(bytes: usize, skipped: usize) -> bool {
-    4 * bytes > 3 * skipped
+    bytes > SMALL_BATCH_BYTES && 4 * bytes > 3 * skipped
 }
 
-/// The smallest transaction that was skipped recently.
+/// The last transaction that was skipped. While it counts, only smaller ones are sent.
 #[derive(Debug, Default)]
 pub(super) struct Skipped(Mutex<Option<Limit>>);
 

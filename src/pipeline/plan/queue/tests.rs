@@ -94,6 +94,21 @@ fn own_runs_wait_for_the_proposed_ones_of_any_slot_unless_they_offer_a_tip() {
 }
 
 #[test]
+fn a_long_proposal_does_not_starve_the_own_lane() {
+    let queues = Queues::default();
+    let queue = queues.open(Arc::new(SlotContext::bare(10)));
+    queue.list(checks(&queue, 0..2));
+    check(&queue, Origin::Own, |_| true);
+    propose(&queue, 100..200);
+    for _ in 0..PROPOSED_IN_A_ROW {
+        check(&queue, Origin::Proposed, |_| true);
+        assert!(begin(&queues, Origin::Own, 100).is_empty());
+        assert_eq!(begin(&queues, Origin::Proposed, 1).len(), 1);
+    }
+    assert_eq!(begin(&queues, Origin::Own, 100), [0]);
+}
+
+#[test]
 fn what_the_own_lane_leaves_out_still_runs_if_it_is_proposed() {
     let queues = Queues::default();
     let queue = queues.open(Arc::new(SlotContext::bare(10)));

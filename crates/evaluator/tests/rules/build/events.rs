@@ -134,6 +134,18 @@ fn the_search_makes_at_most_16_trials() {
 }
 
 #[test]
+fn a_distant_operator_skips_the_same_events_if_skip_records_change_a_refusal() {
+    for longest in (200..4_000).step_by(100) {
+        let mut run = Run::of_events((0..6).map(|index| vec![pay(person(index), 1)]).collect()).skipping();
+        run.ledger.blocked = [0, 1].map(person).into();
+        run.ledger.declined = [2, 3].map(person).into();
+        run.ledger.refusal = Box::new(move |op| (op.call_data.len() > longest).then(Default::default));
+        // This compares the near result with the distant one.
+        assert!(!run.has_nothing_to_do());
+    }
+}
+
+#[test]
 fn skipped_events_are_consumed_without_the_later_ones_that_give_nothing_to_do() {
     let mut run = sparse(3, &[(0, pay(person(0), 1))]).skipping();
     run.ledger.blocked.insert(person(0));

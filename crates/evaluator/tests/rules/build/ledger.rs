@@ -1,6 +1,6 @@
 //! A chain with one token, on which the evaluator tries its operations.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -93,6 +93,7 @@ pub struct Ledger {
     /// The most outcomes that `ItemMeter` has gas for.
     pub most_outcomes: usize,
     pub answers_dry_runs: bool,
+    pub is_distant: Cell<bool>,
     /// The operations that were passed to the EntryPoint.
     pub dry_runs: RefCell<Vec<UserOperation>>,
     /// The number of items in each call of `ItemMeter`.
@@ -197,6 +198,7 @@ impl Default for Ledger {
             expected_call_gas: None,
             most_outcomes: usize::MAX,
             answers_dry_runs: true,
+            is_distant: Cell::new(false),
             dry_runs: RefCell::default(),
         }
     }
@@ -321,9 +323,8 @@ impl Ledger {
 }
 
 impl Simulator for Ledger {
-    /// So that the tests cover the trials that are made ahead.
     fn is_distant(&self) -> bool {
-        true
+        self.is_distant.get()
     }
 
     async fn standing(&self, _: Address, _: Address, _: u32) -> Result<Standing, RpcError> {

@@ -196,7 +196,18 @@ impl Run {
         self
     }
 
+    /// Also checks that an operator with a distant endpoint gets the same result. The records are those of a near one.
     pub fn try_evaluate(&self) -> Result<Evaluation, RpcError> {
+        let item_trials = self.ledger.item_trials.borrow().clone();
+        let distant = self.evaluate_at(true);
+        self.ledger.item_trials.replace(item_trials);
+        let near = self.evaluate_at(false);
+        assert_eq!(format!("{distant:?}"), format!("{near:?}"));
+        near
+    }
+
+    fn evaluate_at(&self, is_distant: bool) -> Result<Evaluation, RpcError> {
+        self.ledger.is_distant.set(is_distant);
         self.trials.take();
         self.ledger.dry_runs.take();
         let ran = block_on(self.run(&self.owed.logs, self.owed.more));
