@@ -202,7 +202,11 @@ impl Run {
         let distant = self.evaluate_at(true);
         self.ledger.item_trials.replace(item_trials);
         let near = self.evaluate_at(false);
-        assert_eq!(format!("{distant:?}"), format!("{near:?}"));
+        let without_trial_number = |result: &Result<Evaluation, RpcError>| match result {
+            Ok(Evaluation::Operation(built)) => format!("{:?}", Built { reads: B256::ZERO, ..*built.clone() }),
+            other => format!("{other:?}"),
+        };
+        assert_eq!(without_trial_number(&distant), without_trial_number(&near));
         near
     }
 
