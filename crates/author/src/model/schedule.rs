@@ -161,9 +161,10 @@ fn missing_days(days: &str, months: &str) -> Option<String> {
 
 fn cron_warnings(schedule: &str) -> Vec<Diagnostic> {
     let fields: Vec<&str> = schedule.split_whitespace().collect();
-    let [.., days, months, weekdays] = fields.as_slice() else { return Vec::new() };
-    // A range, such as the working hours, suggests a keeper that is meant to check in every minute.
-    let code = if schedule.contains('-') { Code::Schedule } else { Code::ScheduleTooOften };
+    let [.., hours, days, months, weekdays] = fields.as_slice() else { return Vec::new() };
+    // A range of hours or of whole days suggests a keeper that is meant to check in every minute. A single hour does not.
+    let is_keeper = schedule.contains('-') && hours.contains(['*', '-']);
+    let code = if is_keeper { Code::Schedule } else { Code::ScheduleTooOften };
     let mut found = code.warnings(every_minute(&fields));
     for (field, (name, size)) in fields.iter().zip(FIELDS) {
         for part in field.split(',') {
@@ -290,6 +291,8 @@ mod tests {
         let is_risk = |schedule| cron_warnings(schedule)[0].code.is_risk();
         assert_eq!(["* 9 * * MON", "0 */48 * * *", "0 9 1-7 * MON"].map(is_risk), [true; 3]);
         assert_eq!(["* 9-17 * * *", "0 */24 * * *", "*/25 * * * *"].map(is_risk), [false; 3]);
+        assert_eq!(["* 9 * * MON-FRI", "* 9,17 1-5 * *"].map(is_risk), [true; 2]);
+        assert_eq!(["* 9-17 * * MON-FRI", "* * * * MON-FRI"].map(is_risk), [false; 2]);
     }
 
     #[test]
