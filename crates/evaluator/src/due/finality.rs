@@ -48,11 +48,18 @@ impl<H: History> AtSlot<'_, H> {
         workflow.needs_finality(self.network.target_chain)
     }
 
-    /// This slot's draw. A scheduled run's first attempts use the wait itself.
+    /// This slot's draw.
     pub(super) fn age_draw(&self, workflow: &Workflow, due_slot: Slot) -> AgeDraw {
-        let is_first = workflow.is_scheduled() && self.slot < due_slot + self.network.attempt_every_in(due_slot);
-        let is_drawn = self.needs_finality(workflow) && !is_first && self.history.draws_ages();
+        let is_drawn =
+            self.needs_finality(workflow) && !self.is_first_attempt(workflow, due_slot) && self.history.draws_ages();
         if is_drawn { AgeDraw::of(self.slot) } else { AgeDraw::USUAL }
+    }
+
+    /// A scheduled run's first attempts use the wait itself, unless the next due time leaves it no later ones.
+    fn is_first_attempt(&self, workflow: &Workflow, due_slot: Slot) -> bool {
+        let end = due_slot + self.network.attempt_every_in(due_slot);
+        let is_replaced = || workflow.last_due_time(due_slot + 1, end, &self.network.schedule()).is_some();
+        workflow.is_scheduled() && self.slot < end && !is_replaced()
     }
 
     /// The age in seconds that a chain's block needs.

@@ -99,6 +99,15 @@ fn a_schedule_uses_the_options_age_in_its_first_period() {
 }
 
 #[test]
+fn a_schedule_without_a_second_period_draws_its_age() {
+    let slot = (1_000..).find(|slot| k(*slot) == 3 && slot % 30 == 0).unwrap();
+    for (slots, expected) in [(1, AGES[3]), (5, AGES[3]), (6, AGES[0])] {
+        let scenario = Scenario::new(&[every(slots), price_below(2)], json!({ "finality_seconds": 101 }));
+        assert_eq!(age(&scenario, slot), expected);
+    }
+}
+
+#[test]
 fn a_due_time_stays_open_if_its_triggers_do_not_fire_at_a_greater_age() {
     for (trigger, why) in [(price_below(1), NotDue::Idle), (orders(), NotDue::NoEvents)] {
         let scenario = Scenario::new(&[trigger], json!({ "finality_seconds": 101 }));
