@@ -15,7 +15,7 @@ use futures::{FutureExt, TryFutureExt};
 use crate::chain::block::Block;
 use crate::chain::index::{Publication, published};
 use crate::chain::network::Network;
-use crate::chain::{cost, wallet};
+use crate::chain::{cost, daily_budgets, wallet};
 use crate::model::manifest::KeyError;
 use crate::system::PROGRAM;
 
@@ -39,6 +39,8 @@ pub(crate) struct OnChain {
     pub session: Option<DittoValidatorModule::Session>,
     /// The session's limits, without rules if it has none.
     pub limits: DittoValidatorModule::Limits,
+    /// Whether the network's module charges the daily budgets for a run that reverts.
+    pub charges_reverts: bool,
     /// The account's deposit at the EntryPoint, in wei.
     pub deposit: U256,
     /// The account's own balance, in wei.
@@ -94,11 +96,12 @@ pub(crate) async fn read(network: &Network, lookup: &Lookup) -> anyhow::Result<O
     let policy = WorkflowRegistry::policyOfCall { policyHash: lookup.policy };
     let session = DittoValidatorModule::sessionOfCall { account, sessionKey: session_key };
     let limits = DittoValidatorModule::limitsOfCall { account, sessionKey: session_key };
-    let (has_code, has_policy, session, limits, (deposit, balance), publications) = futures::try_join!(
+    let (has_code, has_policy, session, limits, budgets, (deposit, balance), publications) = futures::try_join!(
         has_content(rpc, contracts, block, &code, lookup.code),
         has_content(rpc, contracts, block, &policy, lookup.policy),
         rpc.call(module, &session, block.hash).map(unless_reverted),
         rpc.call(module, &limits, block.hash).err_into(),
+        daily_budgets::contract(rpc, module, block.hash).err_into(),
         cost::funds(rpc, entry_point, block.hash, account).err_into(),
         async {
             if lookup.is_new { Ok(Vec::new()) } else { published(rpc, registry, block, *first_block, account).await }
@@ -118,6 +121,7 @@ pub(crate) async fn read(network: &Network, lookup: &Lookup) -> anyhow::Result<O
         has_policy,
         session,
         limits,
+        charges_reverts: budgets.is_none(),
         deposit,
         balance,
         earlier,

@@ -131,6 +131,7 @@ mod tests {
             has_policy: true,
             session,
             limits,
+            charges_reverts: false,
             deposit,
             balance,
             earlier,

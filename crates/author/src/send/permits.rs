@@ -35,8 +35,6 @@ pub(crate) struct PermitInputs<'a> {
     pub block: &'a Block,
     /// Whether operators retry a run that reverts.
     pub repeats: bool,
-    /// Whether the network's module charges the daily budgets for a run that reverts.
-    pub charges_reverts: bool,
     pub enforced: &'a Enforced,
     pub decoder: &'a Decoder,
 }
@@ -86,18 +84,7 @@ pub(crate) struct Permits {
 impl Permits {
     #[must_use]
     pub(crate) fn new(inputs: PermitInputs<'_>) -> Self {
-        let PermitInputs {
-            manifest,
-            account,
-            until,
-            found,
-            expected,
-            block,
-            repeats,
-            charges_reverts,
-            enforced,
-            decoder,
-        } = inputs;
+        let PermitInputs { manifest, account, until, found, expected, block, repeats, enforced, decoder } = inputs;
         let session_limits = limits::explicit(manifest).ok().flatten().map(|limits| limits.in_units(&expected.units));
         let in_words = session_limits.as_ref().map(|limits| limits.in_words());
         let on_chain = enforced.limits().map(|limits| {
@@ -147,7 +134,7 @@ impl Permits {
             run_wei: expected.run_wei,
             busy_wei: cost::in_full_batch(&tipped, expected.run_wei),
             most_wei: expected.most_wei,
-            retries: Retries::new(manifest, session_limits.as_ref(), repeats, charges_reverts, expected.most_wei),
+            retries: Retries::new(manifest, session_limits.as_ref(), repeats, found.charges_reverts, expected.most_wei),
             tip: manifest.tip,
             tip_wei: tip.0.saturating_mul(U256::from(expected.charged_gas(&tipped))),
             full_prefund,
@@ -318,6 +305,7 @@ mod tests {
             has_policy: true,
             session: None,
             limits: Limits { rules: Vec::new(), budgets: Vec::new() },
+            charges_reverts,
             deposit: U256::from(10_u64.pow(17)),
             balance: U256::ZERO,
             earlier: Vec::new(),
@@ -354,7 +342,6 @@ mod tests {
             expected: &expected,
             block: &block,
             repeats: true,
-            charges_reverts,
             enforced: &enforced,
             decoder: &Decoder::standard(),
         })

@@ -20,7 +20,7 @@ use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
 use crate::chain::open_grants::{self, OpenGrant};
 use crate::chain::wallet::{self, Wallet};
-use crate::chain::{daily_budgets, following, pruning, rehearsal, support};
+use crate::chain::{following, pruning, rehearsal, support};
 use crate::model::decoder::Decoder;
 use crate::model::limits;
 use crate::model::manifest::{Form, Manifest};
@@ -117,7 +117,6 @@ impl Prepared {
         let mut network = network(&project, &rpc, contracts, block);
         support::require(&network).await?;
         let followed = following::fill(&mut project, &rpc, &contracts, &block).await?;
-        let charges_reverts = daily_budgets::contract(&rpc, contracts.validator_module, block.hash).await?.is_none();
         let with_all_chains = project.clone();
         let first_block =
             ditto_chain::first_block(&rpc, &contracts, network.first_block, (block.number, block.hash).into());
@@ -187,18 +186,13 @@ impl Prepared {
         let mut prepared =
             Self { project, network, keys, found, plan, steps, decoder, permits: None, watching: Vec::new(), warnings };
         if !prepared.steps.all.is_empty() {
-            prepared.try_run(&with_all_chains, options, charges_reverts).await?;
+            prepared.try_run(&with_all_chains, options).await?;
         }
         Ok(prepared)
     }
 
     /// Makes a dry run on all of its chains, and compares the session's permissions with the result.
-    async fn try_run(
-        &mut self,
-        with_all_chains: &Project,
-        options: &PublishOptions,
-        charges_reverts: bool,
-    ) -> anyhow::Result<()> {
+    async fn try_run(&mut self, with_all_chains: &Project, options: &PublishOptions) -> anyhow::Result<()> {
         let Self { project, network, found, plan, steps, decoder, warnings, .. } = self;
         let Network { rpc, block, .. } = &*network;
         let mut expected =
@@ -221,7 +215,6 @@ impl Prepared {
             expected: &expected,
             block,
             repeats,
-            charges_reverts,
             enforced: &plan.enforced,
             decoder,
         });

@@ -4,8 +4,8 @@ use alloy::primitives::U256;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{Budget, CallRule, Limits};
 use ditto_evaluator::{Code, Diagnostic};
 
+use crate::chain::numbering;
 use crate::chain::session_id::SessionId;
-use crate::chain::{daily_budgets, numbering};
 use crate::model::amount::Amount;
 use crate::model::daily_runs;
 use crate::model::limits::daily::{self, Spending};
@@ -66,11 +66,8 @@ impl Session {
     async fn read(inputs: Inputs<'_>, wanted: &Target, is_published: bool) -> anyhow::Result<Self> {
         let Inputs { network, manifest, choices, found, .. } = inputs;
         let id = SessionId { account: wanted.account, session_key: wanted.session_key };
-        let (budgets, spent_today) = futures::try_join!(
-            daily_budgets::contract(&network.rpc, network.contracts.validator_module, network.block.hash),
-            numbering::spending(network, id, &found.limits)
-        )?;
-        let charges_reverts = budgets.is_none();
+        let spent_today = numbering::spending(network, id, &found.limits).await?;
+        let charges_reverts = found.charges_reverts;
         let has_policy = found.session.as_ref().is_some_and(|session| session.policyHash == wanted.policy_hash);
         let is_edit = !found.earlier.is_empty();
         Ok(Self {
