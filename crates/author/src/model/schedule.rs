@@ -121,7 +121,7 @@ pub(crate) fn warnings(manifest: &Manifest) -> Vec<Diagnostic> {
     // Invalid schedules are rejected elsewhere.
     schedules
         .filter(|schedule| Trigger::parse(KIND_CRON, format!("{schedule}@UTC").as_bytes()).is_ok())
-        .flat_map(cron_warnings)
+        .flat_map(|schedule| cron_warnings(schedule, manifest.payments.is_some()))
         .chain(Code::Schedule.warnings(offsets))
         .collect()
 }
@@ -159,13 +159,13 @@ fn missing_days(days: &str, months: &str) -> Option<String> {
     })
 }
 
-fn cron_warnings(schedule: &str) -> Vec<Diagnostic> {
+fn cron_warnings(schedule: &str, is_payroll: bool) -> Vec<Diagnostic> {
     let fields: Vec<&str> = schedule.split_whitespace().collect();
     let [.., hours, days, months, weekdays] = fields.as_slice() else { return Vec::new() };
     // A range of hours or of whole days suggests a keeper that is meant to check in every minute. A single hour does not.
-    let is_keeper = schedule.contains('-') && hours.contains(['*', '-']);
+    let is_keeper = !is_payroll && schedule.contains('-') && hours.contains(['*', '-']);
     let code = if is_keeper { Code::Schedule } else { Code::ScheduleTooOften };
-    let mut found = code.warnings(every_minute(&fields));
+    let mut found = code.warnings(every_minute(&fields, is_payroll));
     for (field, (name, size)) in fields.iter().zip(FIELDS) {
         for part in field.split(',') {
             let step = part.split_once('/').and_then(|(_, step)| step.parse::<u64>().ok());
@@ -209,11 +209,11 @@ fn weekdays_in_words(field: &str) -> String {
 }
 
 /// Warns about a schedule that is due in every minute of certain hours or days. Its author probably left the first field
-/// open because it seemed not to matter.
-fn every_minute(fields: &[&str]) -> Option<String> {
+/// open because it seemed not to matter. One that is always due is a mistake only in a payroll.
+fn every_minute(fields: &[&str], is_payroll: bool) -> Option<String> {
     let [minute @ ("*" | "*/1"), hour, rest @ ..] = fields else { return None };
     let is_wildcard = |field: &&str| matches!(*field, "*" | "*/1");
-    if is_wildcard(hour) && rest.iter().all(is_wildcard) {
+    if !is_payroll && is_wildcard(hour) && rest.iter().all(is_wildcard) {
         return None;
     }
     let (often, once, at) = if is_wildcard(hour) {
@@ -288,11 +288,19 @@ mod tests {
 
     #[test]
     fn only_a_schedule_that_is_due_far_too_often_is_a_risk() {
-        let is_risk = |schedule| cron_warnings(schedule)[0].code.is_risk();
+        let is_risk = |schedule| cron_warnings(schedule, false)[0].code.is_risk();
         assert_eq!(["* 9 * * MON", "0 */48 * * *", "0 9 1-7 * MON"].map(is_risk), [true; 3]);
         assert_eq!(["* 9-17 * * *", "0 */24 * * *", "*/25 * * * *"].map(is_risk), [false; 3]);
         assert_eq!(["* 9 * * MON-FRI", "* 9,17 1-5 * *"].map(is_risk), [true; 2]);
         assert_eq!(["* 9-17 * * MON-FRI", "* * * * MON-FRI"].map(is_risk), [false; 2]);
+    }
+
+    #[test]
+    fn a_payroll_in_every_minute_is_a_risk() {
+        for schedule in ["* * * * *", "* 9-17 * * *", "* * * * MON-FRI"] {
+            assert_eq!(cron_warnings(schedule, true)[0].code, Code::ScheduleTooOften, "{schedule}");
+        }
+        assert_eq!(cron_warnings("0 9 * * MON-FRI", true), []);
     }
 
     #[test]
@@ -312,7 +320,7 @@ mod tests {
             ("* 9 * * MON", "60 times an hour: for once an hour, write `0 9 * * MON`"),
             ("* * * * MON", "1,440 times a day: for once a day, write `0 0 * * MON`"),
         ] {
-            let text = cron_warnings(schedule);
+            let text = cron_warnings(schedule, false);
             assert!(text.len() == 1 && text[0].message.contains(words), "{schedule}: {text:?}");
         }
         for fine in [
@@ -327,7 +335,7 @@ mod tests {
             "0 9 28,31 * *",
             "0 9 31 12 *",
         ] {
-            assert!(cron_warnings(fine).is_empty(), "{fine}: {:?}", cron_warnings(fine));
+            assert!(cron_warnings(fine, false).is_empty(), "{fine}: {:?}", cron_warnings(fine, false));
         }
     }
 }
