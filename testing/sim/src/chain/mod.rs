@@ -8,6 +8,7 @@ mod announcement;
 mod calls;
 mod electorate;
 pub mod exchange;
+mod fill;
 mod market;
 mod mixing;
 mod node;
@@ -30,6 +31,8 @@ use ditto_chain::bindings::registry::WorkflowRegistry::Workflow;
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
+
+use self::fill::Filled;
 
 pub use announcement::{Announcement, Postponement, TipChange};
 pub use market::{Demand, Market};
@@ -337,51 +340,14 @@ impl Chain {
         let randomness = keccak256(
             [parent.as_slice(), &number.to_be_bytes(), &time.to_be_bytes(), &self.fork.to_be_bytes()].concat(),
         );
-        let (mut logs, mut receipts, mut demand) = (Vec::new(), Vec::new(), Vec::new());
+        let mut logs = Vec::new();
         state.gauge = if self.is_steady { u64::from(u8::MAX) } else { watched::gauge(time, self.fork) };
         let actions = std::mem::take(&mut self.actions);
         for action in &actions {
             logs.extend(state.carry_out(&self.terms, action, number, time, randomness));
         }
-        let mut waiting = std::mem::take(&mut self.pool);
-        waiting.sort_by_key(|transaction| (transaction.from, transaction.nonce, u128::MAX - transaction.max_fee));
-        for transaction in waiting {
-            let next = state.nonces.get(&transaction.from).copied().unwrap_or_default();
-            if transaction.nonce < next {
-                continue;
-            }
-            let tip = transaction.tip(self.base_fee);
-            let has_room =
-                self.market.includes(&demand, Demand { tip, gas: transaction.gas }) && !self.market.skips(&transaction);
-            if transaction.nonce > next || transaction.max_fee < self.base_fee || !has_room {
-                self.pool.push(transaction);
-                continue;
-            }
-            state.nonces.insert(transaction.from, next + 1);
-            let mut after = state.clone();
-            let written = if transaction.to == self.terms.contracts.attestation_center {
-                self.submit(&mut after, (number, time), transaction.from, &transaction.data)
-            } else {
-                Ok(Vec::new())
-            };
-            let from = logs.len();
-            let ok = written.is_ok();
-            let (gas_used, earned) = market::bill(&transaction.data, written.as_deref().unwrap_or_default());
-            demand.push(Demand { tip, gas: gas_used });
-            if let Ok(written) = written {
-                state = after;
-                let log = |(address, data)| Log { address, data, transaction: transaction.hash };
-                logs.extend(written.into_iter().map(log));
-            }
-            receipts.push(Receipt {
-                transaction,
-                ok,
-                logs: (from, logs.len() - from),
-                gas_used,
-                gas_price: self.base_fee + tip,
-                earned,
-            });
-        }
+        let Filled { logs, receipts, demand, waiting } = self.fill(&mut state, logs, (number, time));
+        self.pool = waiting;
         self.market.note_held_up(&self.pool, &demand, self.base_fee, time);
         state.exchange = exchange::Exchange::default();
         let state = Arc::new(state);

@@ -241,19 +241,10 @@ impl Chain {
         Ok(self.call(block, (from, to), data, params.get(2)))
     }
 
-    /// A block with the state that it would have after the pool's submissions.
+    /// A block with the state that it would have after the next block's transactions.
     fn with_pool(&mut self, block: &Block) -> Block {
         let mut state = State::clone(&block.state);
-        let mut waiting = self.pool.clone();
-        waiting.retain(|transaction| transaction.max_fee >= self.base_fee);
-        waiting.sort_by_key(|transaction| (transaction.from, transaction.nonce));
-        for transaction in waiting {
-            let mut after = state.clone();
-            if self.submit(&mut after, (block.number + 1, block.time + 1), transaction.from, &transaction.data).is_ok()
-            {
-                state = after;
-            }
-        }
+        self.fill(&mut state, Vec::new(), (block.number + 1, block.time + 1));
         Block { state: Arc::new(state), ..block.clone() }
     }
 
