@@ -14,7 +14,9 @@ pub(super) struct Filled {
 impl Chain {
     /// Executes the pool's transactions that a block with this number and time takes. It already has these `logs`.
     pub(super) fn fill(&mut self, state: &mut State, mut logs: Vec<Log>, (number, time): (u64, u64)) -> Filled {
-        let (mut receipts, mut demand, mut waiting) = (Vec::new(), Vec::new(), Vec::new());
+        let mut receipts = Vec::new();
+        let mut demand = Vec::new();
+        let mut waiting = Vec::new();
         let mut pool = self.pool.clone();
         pool.sort_by_key(|transaction| (transaction.from, transaction.nonce, u128::MAX - transaction.max_fee));
         for transaction in pool {
