@@ -10,6 +10,7 @@ interface IDryRun {
     struct Certified {
         PackedUserOperation op;
         bytes32 consent;
+        bool validatesOnly;
     }
 
     struct Question {

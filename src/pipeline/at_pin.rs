@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, keccak256};
-use ditto_chain::bindings::dry_run::DryRun::Standing;
+use ditto_chain::bindings::dry_run::DryRun::{Certified, Standing};
 use ditto_chain::bindings::item_meter::ItemMeter;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
@@ -120,7 +120,11 @@ impl Simulator for AtPin<'_> {
     }
 
     async fn dry_run(&self, task: &Task) -> Result<Trial, RpcError> {
-        self.dry_runs.dry_run(self.domain, task, self.block()).await
+        self.dry_runs.dry_run(Certified::executing(self.domain, task), self.block()).await
+    }
+
+    async fn validate(&self, task: &Task) -> Result<Trial, RpcError> {
+        self.dry_runs.dry_run(Certified::validating(self.domain, task), self.block()).await
     }
 
     fn expected_call_gas(&self) -> Option<u64> {

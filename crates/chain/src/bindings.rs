@@ -113,11 +113,29 @@ pub mod item_meter {
 }
 
 pub mod dry_run {
+    use alloy::sol_types::SolStruct;
+    use ditto_protocol::consent::SigningDomain;
+    use ditto_protocol::task::Task;
+
     alloy::sol!(
         #[derive(Debug, PartialEq, Eq)]
         DryRun,
         "../../abi/DryRun.json"
     );
+
+    impl DryRun::Certified {
+        /// A task's operation, to be validated and executed.
+        #[must_use]
+        pub fn executing(domain: &SigningDomain, task: &Task) -> Self {
+            Self { op: task.packed().into(), consent: domain.consent(task).eip712_hash_struct(), validatesOnly: false }
+        }
+
+        /// A task's operation, to be validated only. The outcome is the same, but its gas excludes the calls.
+        #[must_use]
+        pub fn validating(domain: &SigningDomain, task: &Task) -> Self {
+            Self { validatesOnly: true, ..Self::executing(domain, task) }
+        }
+    }
 }
 
 pub use ditto_protocol::userop::PackedUserOperation;

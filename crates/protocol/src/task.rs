@@ -43,12 +43,6 @@ impl Task {
         self.op.packed(&self.terms, self.occurrence)
     }
 
-    /// [`Self::packed`] for the dry-run contract, whose bindings have their own type.
-    #[must_use]
-    pub fn packed_for_trial<T: From<PackedUserOperation>>(&self) -> T {
-        self.packed().into()
-    }
-
     /// Whether the operation's nonce matches the occurrence: its own lane, or the workflow's lane with the slot's
     /// mark.
     #[must_use]

@@ -138,8 +138,15 @@ impl Plan {
         }
         let result = match self.occurrences.decide(&check, context).await {
             Ok(due) if due.in_flight => Err(Ending::InFlight),
-            Ok(due) if origin == Origin::Proposed || self.is_paid_for(&due, context).await => Ok(due),
-            Ok(_) => Err(Ending::Unsponsored),
+            Ok(due) if origin == Origin::Proposed => Ok(due),
+            Ok(due) => match self.is_paid_for(&due, context).await {
+                Ok(true) => Ok(due),
+                Ok(false) => Err(Ending::Unsponsored),
+                Err(error) => {
+                    self.stats.failures.failed(Work::Trials, context.slot, &error);
+                    Err(Ending::Result(LocalResult::Trouble(Trouble::Rpc)))
+                }
+            },
             Err(_) if origin == Origin::Proposed && self.has_passed(context) => {
                 Err(Ending::Result(LocalResult::Trouble(Trouble::Trigger)))
             }

@@ -2,6 +2,7 @@
 
 use alloy::primitives::B256;
 use ditto_chain::RpcError;
+use ditto_chain::bindings::dry_run::DryRun::Certified;
 use ditto_evaluator::Run;
 use ditto_protocol::paymaster::{Payer, Paymaster};
 use ditto_protocol::task::{ConsentTerms, Share, Task};
@@ -17,27 +18,26 @@ use crate::slot_state::context::SlotContext;
 
 impl Plan {
     /// Whether a due run has a payer that is worth running it for.
-    /// An endpoint's failure counts against it only if its paymaster has refused.
-    pub(super) async fn is_paid_for(&self, due: &Candidate, context: &SlotContext) -> bool {
+    /// If the slot ends first, only an earlier refusal counts against it.
+    pub(super) async fn is_paid_for(&self, due: &Candidate, context: &SlotContext) -> Result<bool, RpcError> {
         let workflow = &due.workflow;
-        let Some(paymaster) = workflow.paymaster() else { return true };
+        let Some(paymaster) = workflow.paymaster() else { return Ok(true) };
         // Its script does not run anyway.
         if due.evidence.is_err() {
-            return true;
+            return Ok(true);
         }
         let need = self.admit_sponsored(due, context);
         // Boxed, so that the checks of other workflows stay small.
         let asking = Box::pin(async {
             let has_consent = match need {
                 Need::Nothing => true,
-                // An endpoint's error is no refusal.
-                Need::Trial => self.ask(paymaster, due, context).await.unwrap_or(true),
+                Need::Trial => self.ask(paymaster, due, context).await?,
                 Need::Funds => false,
             };
             let account = Payer::Account(workflow.account);
-            has_consent || funds::can_pay(&self.target, self.contracts, account, context).await
+            Ok(has_consent || funds::can_pay(&self.target, self.contracts, account, context).await)
         });
-        context.end.within(asking).await.unwrap_or(need != Need::Funds)
+        context.end.within(asking).await.unwrap_or(Ok(need != Need::Funds))
     }
 
     fn admit_sponsored(&self, due: &Candidate, context: &SlotContext) -> Need {
@@ -68,7 +68,7 @@ impl Plan {
         };
         let task =
             Task { occurrence: due.occurrence, op, terms, evidence: Vec::new(), inputs: Vec::new(), run: B256::ZERO };
-        let Trial::Fails(data) = self.dry_runs.dry_run(&self.domain, &task, block).await? else {
+        let Trial::Fails(data) = self.dry_runs.dry_run(Certified::validating(&self.domain, &task), block).await? else {
             context.sponsors.accepted(workflow.id, false);
             return Ok(true);
         };

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256, address, keccak256};
-use alloy::sol_types::{SolCall, SolStruct, SolValue};
+use alloy::sol_types::{SolCall, SolValue};
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::bindings::dry_run::DryRun;
 use ditto_chain::bindings::item_meter::ItemMeter;
@@ -176,12 +176,10 @@ impl Simulator for Assumed<'_> {
         let Some(session) = self.session.clone() else { return Ok(Trial::Works { gas: 0 }) };
         let ContractsConfig { entry_point, validator_module: module, hook, attestation_center, .. } = self.contracts;
         let domain = SigningDomain { chain_id: self.rpc.chain(), attestation_center, entry_point };
-        let certified =
-            DryRun::Certified { op: task.packed_for_trial(), consent: domain.consent(task).eip712_hash_struct() };
         let call = DryRun::dryRunCall {
             entryPoint: entry_point,
             module,
-            operations: vec![certified],
+            operations: vec![DryRun::Certified::executing(&domain, task)],
             beneficiary: BENEFICIARY,
         };
         let tried = self.only(self.call(hook, &DryRun::DEPLOYED_BYTECODE, &call, session).await?)?;

@@ -276,7 +276,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if let Some((gas, most)) = gas_excess(&rules, std::slice::from_ref(&alone)) {
             return Err(Refusal::Transaction { gas, most }.into());
         }
-        match self.chain.dry_run(&alone).await? {
+        match self.chain.validate(&alone).await? {
             Trial::Works { gas } => Ok(Accepted { task, certificate, gas_used: gas }),
             Trial::Fails(data) => Err(Refusal::Validation { data }.into()),
         }

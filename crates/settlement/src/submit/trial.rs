@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use std::sync::Once;
 
 use alloy::primitives::{Address, Bytes, U64, U256, address};
-use alloy::sol_types::{SolCall, SolStruct};
+use alloy::sol_types::SolCall;
 use ditto_chain::bindings::attestation_center::AttestationCenter::GasTerms;
 use ditto_chain::bindings::dry_run::DryRun;
 use ditto_chain::{Answer, Request, RpcError};
@@ -293,10 +293,7 @@ impl Submit {
         let mut remaining: Vec<_> = tasks.collect();
         let tried = remaining.len();
         while !remaining.is_empty() {
-            let operations = remaining.iter().map(|(_, task)| DryRun::Certified {
-                op: task.packed_for_trial(),
-                consent: self.domain.consent(task).eip712_hash_struct(),
-            });
+            let operations = remaining.iter().map(|(_, task)| DryRun::Certified::validating(&self.domain, task));
             let call = DryRun::dryRunCall {
                 entryPoint: contracts.entry_point,
                 module: contracts.validator_module,

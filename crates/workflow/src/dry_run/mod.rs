@@ -14,15 +14,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::{Address, B256, Bytes, U256, address};
-use alloy::sol_types::{SolCall, SolStruct};
+use alloy::sol_types::SolCall;
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::bindings::dry_run::DryRun;
 use ditto_chain::bindings::item_meter::ItemMeter;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, limitsOfCall};
 use ditto_chain::{Batcher, ContractsConfig, Gathering, RpcError, StoragePrice};
 use ditto_evm::GasProfile;
-use ditto_protocol::consent::SigningDomain;
-use ditto_protocol::task::Task;
 use ditto_protocol::userop::lane_key;
 
 use self::coalesce::{BatchConfig, Coalescer, Weigh};
@@ -239,9 +237,8 @@ impl DryRuns {
     ///
     /// # Errors
     /// When the endpoint does not answer.
-    pub async fn dry_run(&self, domain: &SigningDomain, task: &Task, block: B256) -> Result<Trial, RpcError> {
-        let consent = domain.consent(task).eip712_hash_struct();
-        let (tried, _) = self.operations.ask(block, DryRun::Certified { op: task.packed_for_trial(), consent }).await?;
+    pub async fn dry_run(&self, operation: DryRun::Certified, block: B256) -> Result<Trial, RpcError> {
+        let (tried, _) = self.operations.ask(block, operation).await?;
         Ok(if tried.ok { Trial::Works { gas: tried.gasUsed.saturating_to() } } else { Trial::Fails(tried.reason) })
     }
 }

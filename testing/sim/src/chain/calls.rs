@@ -282,10 +282,12 @@ impl Chain {
                         signature: certified.op.signature.clone(),
                     };
                     let reason = refused(state, &op, block.time).map(dry_run_reason);
-                    let validation = state.payer(op.sender).validation_gas(&operation::read(&op.callData).calls);
+                    let calls = operation::read(&op.callData).calls;
+                    let whole = market::OPERATION_GAS + state.payer(op.sender).validation_gas(&calls);
+                    let left_out = if certified.validatesOnly { token::call_gas(&calls) } else { 0 };
                     DryRun::Tried {
                         ok: reason.is_none(),
-                        gasUsed: U256::from(market::OPERATION_GAS + validation),
+                        gasUsed: U256::from(whole.saturating_sub(left_out)),
                         reason: reason.unwrap_or_default(),
                     }
                 };
