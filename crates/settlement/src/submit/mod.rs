@@ -47,6 +47,7 @@ use ditto_tx::{
     Account, Broadcast, Call, NextBlock, NodeReply, NonceGuard, NonceUser, Pool, Private, Stage, Store, Submission,
     TransmitError, Transmitter, release_nonce, upfront_cost,
 };
+use futures::future::OptionFuture;
 use metrics::counter;
 use serde_json::json;
 use tracing::{Instrument, Span};
@@ -191,11 +192,14 @@ impl Submit {
             self.ensure_in_time(certified)?;
             // Repeated for every nonce: one of our transactions may have been mined although its answer was lost.
             let pin_checked_at = Instant::now();
-            let checked = self.preflight(certified, &data).await;
+            // A standby's first look at the pool has aged while it waited for its turn.
+            let pool_check = OptionFuture::from(turn.map(|turn| self.ensure_not_pending_elsewhere(turn, &data)));
+            let (checked, pending) = tokio::join!(self.preflight(certified, &data), pool_check);
             drop(check_turn);
             // Its operations may have expired meanwhile, which is no refusal by the chain.
             self.ensure_in_time(certified)?;
             let Preflight { view, trial, tip, next_block } = checked?;
+            pending.transpose()?;
             let sender = view.sender;
             let gas = trial.gas;
             let fees = self.first_fees(certified, &trial, &view.space, tip)?;
