@@ -76,6 +76,21 @@ pub async fn a_certificate_that_expires_during_its_simulation_is_not_sent(fixtur
     assert!(rig.submission(&certificate).is_none(), "the submitter would pay for a revert");
 }
 
+pub async fn expired_twins_do_not_resume_each_other(fixture: &mut Fixture) {
+    let first = fixture.certificate();
+    let twin = certified(&fixture.chain, &fixture.set, first.batch.proposed.tasks.clone(), &ALL, 1);
+    let setting = Setting::of(&fixture.chain);
+    setting.clock.go(first.batch.valid_until() - now_ms() / 1000 + 1);
+    let rig = Rig::start(&fixture.chain, &setting);
+    let before = useless::tries("too_late");
+    rig.record(&twin).await;
+    rig.submit(&first).await;
+    rig.until("the first is too late", || useless::tries("too_late") > before).await;
+    // Each poll would submit one of them again.
+    tokio::time::sleep(10 * Duration::from_millis(quick().poll_ms)).await;
+    assert_eq!((useless::tries("too_late") - before) as u64, 1);
+}
+
 /// Returns a certificate that was executed before, the cancelled one, and a block before both.
 pub async fn a_transaction_not_mined_in_time_is_cancelled(fixture: &mut Fixture) -> ([Arc<Certified>; 2], u64) {
     let before = head(&fixture.chain).await.0;

@@ -155,6 +155,7 @@ async fn nonces_fees_and_funds_heal_without_a_restart() {
     late::a_net_ceiling_does_not_limit_what_operations_repay(&mut fixture).await;
     late::a_transaction_above_the_nodes_fee_cap_blocks_no_other(&mut fixture).await;
     late::a_certificate_that_expires_during_its_simulation_is_not_sent(&mut fixture).await;
+    late::expired_twins_do_not_resume_each_other(&mut fixture).await;
     let (over, before) = late::a_transaction_not_mined_in_time_is_cancelled(&mut fixture).await;
     late::outcomes_from_a_downtime_are_found(&fixture, &over[0], before).await;
     missing_data::a_node_without_the_block_is_not_searched_for_outcomes(&fixture, &over[0], before).await;
