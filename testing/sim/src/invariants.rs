@@ -16,7 +16,7 @@ use std::fmt;
 use std::hash::{DefaultHasher, Hash};
 
 use alloy::primitives::{Address, B256, keccak256};
-use ditto_evaluator::List;
+use ditto_evaluator::{List, Position, Trailer};
 use ditto_p2p::Topic;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::proposal::{BatchId, ProposedBatch};
@@ -45,6 +45,8 @@ pub struct Ran {
     pub outcome: Outcome,
     /// The numbers of its events.
     pub events: Vec<u64>,
+    /// Their chains, and their positions there.
+    pub positions: Vec<(u64, Position)>,
     /// The state that it read, if it saves one.
     pub state: Option<u64>,
 }
@@ -132,24 +134,23 @@ impl InvariantChecker {
         }
     }
 
-    /// The honest run that produced an operation's calls. Runs with fewer events may return the same calls, and count only if
-    /// the operation leaves events.
+    /// The honest run that produced an operation's calls. Runs with different events may return the same calls, so plain
+    /// calls belong to the run with the most events that the operation's cursor has passed.
     #[must_use]
     pub fn run_of(&self, executed: &Executed) -> Option<&Ran> {
         let runs = self.runs.get(&(executed.workflow(), executed.slot))?;
-        let mut matching = runs.iter().filter(|ran| match &ran.outcome {
+        let cursor = Trailer::decode(&executed.trailer).unwrap_or_default().cursor;
+        let is_passed = |(chain, position): &(u64, Position)| cursor.on(*chain).is_none_or(|next| *position < next);
+        let matching = runs.iter().filter(|ran| match &ran.outcome {
             // An operation takes some of a list's items.
             Outcome::Calls(calls) if List::is_list(calls) => executed.calls.iter().all(|call| calls.contains(call)),
+            _ if !ran.positions.iter().all(is_passed) => false,
             // A run's later operations leave out the call that redeems its grant.
             Outcome::Calls(calls) if calls.strip_prefix(&[token::redemption()]) == Some(&executed.calls[..]) => true,
             Outcome::Calls(calls) => **calls == *executed.calls,
             outcome => *outcome == Outcome::NothingToDo && executed.calls.is_empty(),
         });
-        if executed.share().leaves_events() {
-            matching.next_back()
-        } else {
-            matching.max_by_key(|ran| ran.events.len())
-        }
+        matching.max_by_key(|ran| ran.events.len())
     }
 
     /// Checks that an endpoint was sent a batch with these pins while they were part of the chain.

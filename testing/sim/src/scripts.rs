@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::registry::WorkflowRegistry::stateOfCall;
+use ditto_evaluator::Position;
 use ditto_operator::pipeline::simulate::{Done, Runs};
 use ditto_sandbox::{
     Busy, Call, Input, Job, Limits, Observed, Outcome, Read, ReadAnswer, ReadReply, ReadRequest, Reads, Report,
@@ -89,7 +90,7 @@ impl Run {
         if self.spec.script == Script::ReadsGauge {
             let gauge = self.read(chain, Read::Call { to: GAUGE, data: [0; 4].into() }).await?;
             if serde_json::from_str::<U256>(&gauge).ok()? < U256::from(LEAST) {
-                let ran = Ran { outcome: Outcome::NothingToDo, events: Vec::new(), state: None };
+                let ran = Ran { outcome: Outcome::NothingToDo, events: Vec::new(), positions: Vec::new(), state: None };
                 with(|world| world.checker.ran(node, (id, slot), ran));
                 return Some((Outcome::NothingToDo, Observed::ReadsOnly));
             }
@@ -132,11 +133,13 @@ impl Run {
             let store = Store { registry: REGISTRY, session_key: self.spec.session };
             calls.push(store.save((saves + 1).to_be_bytes().into()));
         }
+        let positions = self.input.events.iter().map(|event| (event.chain_id, Position::from_event(event))).collect();
+        let ran = Ran { outcome: outcome.clone(), events, positions, state };
         if !self.spec.script.uses_balance() && !Chain::is_true_balance(&balance) {
-            with(|world| world.checker.ran(node, (id, slot), Ran { outcome: outcome.clone(), events, state }));
+            with(|world| world.checker.ran(node, (id, slot), ran));
         } else if Chain::is_true_balance(&balance) {
             let balance = serde_json::from_str(&balance).unwrap_or_default();
-            with(|world| world.ran(node, (id, slot), balance, Ran { outcome: outcome.clone(), events, state }));
+            with(|world| world.ran(node, (id, slot), balance, ran));
         }
         Some((outcome, Observed::Slot))
     }
