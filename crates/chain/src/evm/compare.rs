@@ -31,6 +31,7 @@ const MAX_KINDS: usize = 8_192;
 /// Calls of one function, with or without state overrides.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Kind {
+    /// `None` if the call replaces its code. The same function then runs at any number of accounts.
     to: Option<Address>,
     selector: [u8; 4],
     has_overrides: bool,
@@ -39,7 +40,8 @@ pub(super) struct Kind {
 impl Kind {
     pub(crate) fn from_call(call: &Call) -> Self {
         let selector = call.data.first_chunk().copied().unwrap_or_default();
-        Self { to: call.to, selector, has_overrides: !call.overrides.is_empty() }
+        let has_own_code = |to: &Address| call.overrides.get(to).is_none_or(|replaced| replaced.code.is_none());
+        Self { to: call.to.filter(has_own_code), selector, has_overrides: !call.overrides.is_empty() }
     }
 }
 
@@ -173,5 +175,17 @@ mod tests {
         let checks = Checks::new(1, 2);
         let compared = (0..1_000).filter(|_| checks.are_due(kind(1))).count();
         assert!((300..700).contains(&compared), "{compared}");
+    }
+
+    #[test]
+    fn replaced_code_is_one_kind_at_every_account() {
+        let kind = |byte: u8, code| {
+            let to = Address::repeat_byte(byte);
+            let overrides = [(to, ditto_evm::Override { code, ..Default::default() })].into();
+            Kind::from_call(&Call { to: Some(to), overrides, ..Call::default() })
+        };
+        let code = || Some(ditto_evm::Code::new(Bytes::new()));
+        assert_eq!(kind(1, code()), kind(2, code()));
+        assert_ne!(kind(1, None), kind(2, None));
     }
 }
