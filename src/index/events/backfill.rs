@@ -30,8 +30,9 @@ const UNWANTED_LOGS: usize = 1_000;
 const REFUSALS: u8 = 2;
 /// Pause after an error.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
-/// Pruned blocks are requested again after this time, because a reload may have replaced the endpoint.
-const PRUNED_DELAY: Duration = Duration::from_secs(60);
+/// Pruned blocks are requested again after pauses that double up to this one. A reload may have replaced the endpoint, or
+/// only one of a provider's nodes may lack them.
+const MAX_PRUNED_DELAY: Duration = Duration::from_secs(60);
 const LOG_INTERVAL: Duration = Duration::from_secs(30);
 
 /// The triggers that can share a filter.
@@ -106,6 +107,7 @@ impl Backfill {
     /// `changes` is notified when gaps may have changed.
     pub(super) async fn run(mut self, changes: Arc<Notify>) {
         let mut retried = Instant::now();
+        let mut pruned_delay = RETRY_DELAY;
         loop {
             while self.has_work() {
                 let searched = match self.next_search() {
@@ -124,8 +126,11 @@ impl Backfill {
             self.progress.clear();
             self.report(None);
             changes.notified().await;
-            if retried.elapsed() >= PRUNED_DELAY {
+            if !self.has_pruned_gaps() {
+                pruned_delay = RETRY_DELAY;
+            } else if retried.elapsed() >= pruned_delay {
                 retried = Instant::now();
+                pruned_delay = MAX_PRUNED_DELAY.min(2 * pruned_delay);
                 self.mark_pruned(|_| false);
             }
         }
@@ -134,6 +139,10 @@ impl Backfill {
     fn has_work(&self) -> bool {
         let mut watches = self.watches.lock();
         watches.next_undated().is_some() || watches.incomplete().any(|(_, watch)| watch.known.next_gap().is_some())
+    }
+
+    fn has_pruned_gaps(&self) -> bool {
+        self.watches.lock().incomplete().any(|(_, watch)| watch.known.gaps.iter().any(|gap| gap.is_pruned))
     }
 
     /// Converts the start time of the next undated triggers into a block number. The result need not be exact, because a
