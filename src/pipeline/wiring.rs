@@ -283,7 +283,11 @@ impl Wiring {
             judge: judge.feedback(),
             in_flight: self.in_flight.clone(),
             reports: self.budget.reports.clone(),
-            sequencer: Some(Sequencer::new(self.target.clone(), self.operations.clone(), self.contracts.entry_point)),
+            sequencer: Some(Sequencer {
+                node: self.target.clone(),
+                dry_runs: self.operations.clone(),
+                entry_point: self.contracts.entry_point,
+            }),
             open: BTreeMap::new(),
         }
     }

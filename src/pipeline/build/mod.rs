@@ -128,7 +128,7 @@ impl Build {
 
     /// Completes a task whose trials have passed, and counts it.
     fn accept(&self, due: &Due, built: Built) -> LocalResult {
-        let Built { mut task, certificate, gas_used, call_gas_used, reads, .. } = built;
+        let Built { mut task, certificate, gas_used, reads, .. } = built;
         task.evidence = due.evidence.to_vec();
         task.inputs = due.events.inputs.bytes();
         let Due { context, workflow, .. } = due;
@@ -145,12 +145,10 @@ impl Build {
         };
         task.run = run.hash();
         self.remember_call_gas(due, task.op.call_gas);
-        // An operator validates without the calls.
-        let gas = gas_used.saturating_add(call_gas_used);
         if context.is_tipped(&task) {
-            context.room.add_tipped(due.occurrence, gas);
+            context.room.add_tipped(due.occurrence, gas_used);
         } else {
-            context.room.add(due.occurrence, gas);
+            context.room.add(due.occurrence, gas_used);
         }
         if workflow.paymaster().is_some() {
             context.sponsors.accepted(workflow.id, true);

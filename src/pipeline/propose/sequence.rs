@@ -4,8 +4,6 @@
 //! revert are left out, and wait for a later slot. This decides no verdict.
 
 use std::collections::HashSet;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 
 use alloy::primitives::{Address, B256, Bytes, U256};
 use ditto_chain::CallSequence::Step;
@@ -31,27 +29,12 @@ const CALLS_AT_ONCE: usize = 6;
 /// Runs `CallSequence` on the target chain.
 #[derive(Clone)]
 pub(crate) struct Sequencer {
-    node: Batcher,
-    dry_runs: DryRuns,
-    entry_point: Address,
-    /// The number of proposals in a row whose simulation has not finished.
-    unfinished: Arc<AtomicU32>,
-}
-
-/// The simulations of one proposal.
-struct Simulation {
-    pin: B256,
-    until: Deadline,
-    /// The most operations that pass without a result.
-    max_unsimulated: usize,
-    is_unfinished: AtomicBool,
+    pub node: Batcher,
+    pub dry_runs: DryRuns,
+    pub entry_point: Address,
 }
 
 impl Sequencer {
-    pub(crate) fn new(node: Batcher, dry_runs: DryRuns, entry_point: Address) -> Self {
-        Self { node, dry_runs, entry_point, unfinished: Arc::default() }
-    }
-
     /// Marks the operations that a slot's pin shows as executed.
     ///
     /// Behind a remote endpoint, it also runs the remaining operations' calls, which loads their state before the
@@ -89,9 +72,6 @@ impl Sequencer {
     ///
     /// A candidate may repeat an earlier operation that is overdue. That one can still execute even if the candidate is left
     /// out, so it keeps its place against all new ones.
-    ///
-    /// An endpoint that never finishes a simulation must not stop the network, and a busy moment in a crash must not let all
-    /// sales revert. So one operation passes unsimulated, and twice as many in each further proposal that lacks results.
     pub(super) async fn passing(
         &self,
         earlier: Vec<Earlier>,
@@ -105,15 +85,10 @@ impl Sequencer {
         let proposed: HashSet<_> = candidates.iter().map(own_nonce).collect();
         let (repeats, new) = candidates.iter().cloned().partition(|own| in_flight.contains(&own_nonce(own)));
         let unrepeated = earlier.iter().filter(|other| !proposed.contains(&earlier_nonce(other))).cloned().collect();
-        let unfinished = self.unfinished.load(Ordering::Relaxed);
-        let max_unsimulated = 2_usize.saturating_pow(unfinished);
-        let simulation = Simulation { pin, until, max_unsimulated, is_unfinished: AtomicBool::new(false) };
         let (repeats, new) = futures::join!(
-            self.passing_by_tip(unrepeated, repeats, &simulation),
-            self.passing_by_tip(earlier, new, &simulation)
+            self.passing_by_tip(unrepeated, repeats, pin, until),
+            self.passing_by_tip(earlier, new, pin, until)
         );
-        let unfinished = if simulation.is_unfinished.into_inner() { unfinished.saturating_add(1) } else { 0 };
-        self.unfinished.store(unfinished, Ordering::Relaxed);
         let passing: HashSet<_> = repeats.iter().chain(&new).map(|(task, _)| task.occurrence).collect();
         candidates.retain(|(task, _)| passing.contains(&task.occurrence));
         candidates
@@ -124,7 +99,8 @@ impl Sequencer {
         &self,
         earlier: Vec<Earlier>,
         mut candidates: Vec<OwnTask>,
-        simulation: &Simulation,
+        pin: B256,
+        until: Deadline,
     ) -> Vec<OwnTask> {
         if candidates.is_empty() {
             return candidates;
@@ -132,19 +108,19 @@ impl Sequencer {
         let tip = candidates.iter().map(|(task, _)| task.op.max_priority_fee).max().unwrap_or_default();
         if earlier.iter().any(|other| other.tip < tip) {
             let ahead = earlier.iter().filter(|other| other.tip >= tip).map(|other| other.step.clone()).collect();
-            candidates = self.passing_after(ahead, candidates, simulation).await;
+            candidates = self.passing_after(ahead, candidates, pin, until).await;
         }
         let all = earlier.into_iter().map(|other| other.step).collect();
-        self.passing_after(all, candidates, simulation).await
+        self.passing_after(all, candidates, pin, until).await
     }
 
     async fn passing_after(
         &self,
         earlier: Vec<Step>,
         mut candidates: Vec<OwnTask>,
-        simulation: &Simulation,
+        pin: B256,
+        until: Deadline,
     ) -> Vec<OwnTask> {
-        let Simulation { pin, until, max_unsimulated, ref is_unfinished } = *simulation;
         let steps: Vec<Step> = candidates.iter().map(|(task, _)| Step::from(&task.op)).collect();
         let mut passes = Vec::new();
         let simulating = async {
@@ -156,11 +132,10 @@ impl Sequencer {
             Some(Err(error)) => tracing::warn!(%error, "cannot simulate a proposal in order"),
             None => tracing::warn!("no time to simulate a whole proposal in order"),
         }
-        is_unfinished.fetch_or(passes.len() < steps.len(), Ordering::Relaxed);
-        // After a revert, the operations are known to compete.
-        let unsimulated = if passes.contains(&false) { 0 } else { max_unsimulated };
-        let mut passes = passes.into_iter().chain(std::iter::repeat_n(true, unsimulated));
-        candidates.retain(|_| passes.next().unwrap_or(false));
+        // A slow endpoint must not stop the network. So the rest is proposed, unless operations are known to compete.
+        let keeps_rest = !passes.contains(&false);
+        let mut passes = passes.into_iter();
+        candidates.retain(|_| passes.next().unwrap_or(keeps_rest));
         candidates
     }
 

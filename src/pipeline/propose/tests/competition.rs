@@ -1,7 +1,5 @@
 //! Operations that compete for a resource, for a place in a block, or with their own earlier version.
 
-use std::sync::atomic::{AtomicBool, Ordering};
-
 use alloy::primitives::Bytes;
 use alloy::sol_types::SolCall;
 use alloy::transports::http::reqwest::Url;
@@ -13,11 +11,8 @@ use super::*;
 use crate::slot_state::unexecuted::SlotView;
 
 /// An endpoint at which the first three operations of a sequence succeed.
-#[derive(Debug, Default)]
-struct ShallowPool {
-    /// While this is set, a sequence has an answer that cannot be decoded.
-    is_broken: AtomicBool,
-}
+#[derive(Debug)]
+struct ShallowPool;
 
 impl MockTransport for ShallowPool {
     fn answer<'a>(&'a self, _: &'a Url, body: String) -> BoxFuture<'a, Result<Vec<u8>, String>> {
@@ -25,7 +20,6 @@ impl MockTransport for ShallowPool {
             let data: Bytes = serde_json::from_value(request["params"][0]["data"].clone()).unwrap_or_default();
             let at = |index| if index < 3 { StepResult::Succeeds as u8 } else { StepResult::Reverts as u8 };
             let result = match CallSequence::runCall::abi_decode(&data) {
-                Ok(_) if self.is_broken.load(Ordering::Relaxed) => json!("0x"),
                 Ok(call) => json!(Bytes::from(CallSequence::runCall::abi_encode_returns(
                     &(0..call.steps.len()).map(at).collect()
                 ))),
@@ -46,30 +40,16 @@ async fn in_shallow_pool(rank: usize, in_flight: &[Task], seen: &[Task]) -> Vec<
 }
 
 async fn in_shallow_pool_after(earlier: SlotView, rank: usize, in_flight: &[Task], seen: &[Task]) -> Vec<Vec<u64>> {
-    proposal(sequencer(Arc::default()), earlier, rank, in_flight, seen).await
-}
-
-fn sequencer(pool: Arc<ShallowPool>) -> Sequencer {
     let mut config = ChainConfig::new(vec!["http://127.0.0.1:1".into()]);
     config.evm.calls = CallsAt::Node;
     config.timeout_ms = ditto_testing::PATIENCE_MS;
-    let node = Batcher::start(Arc::new(Rpc::with_transport(1, &config, pool).unwrap()), 100);
+    let node = Batcher::start(Arc::new(Rpc::with_transport(1, &config, Arc::new(ShallowPool)).unwrap()), 100);
     let names = ["entry_point", "attestation_center", "obls", "hook", "validator_module", "registry"];
     let contracts =
         serde_json::from_value(names.into_iter().map(|name| (name, json!(Address::repeat_byte(2)))).collect()).unwrap();
     let dry_runs = DryRuns::start(&node, contracts, BENEFICIARY);
-    Sequencer::new(node, dry_runs, Address::repeat_byte(2))
-}
-
-async fn proposal(
-    sequencer: Sequencer,
-    earlier: SlotView,
-    rank: usize,
-    in_flight: &[Task],
-    seen: &[Task],
-) -> Vec<Vec<u64>> {
     let mut bench = Bench::new(rank, 5).await;
-    bench.propose.sequencer = Some(sequencer);
+    bench.propose.sequencer = Some(Sequencer { node, dry_runs, entry_point: Address::repeat_byte(2) });
     for task in in_flight {
         bench.propose.in_flight.unexecuted.approved(task, &earlier);
     }
@@ -84,19 +64,6 @@ async fn proposal(
         bench.propose.tick().await;
     }
     bench.proposed()
-}
-
-#[tokio::test]
-async fn unsimulated_operations_begin_with_one_and_double() {
-    let pool = Arc::new(ShallowPool::default());
-    let sequencer = sequencer(pool.clone());
-    let mut counts = Vec::new();
-    for is_broken in [true, true, true, true, false, true] {
-        pool.is_broken.store(is_broken, Ordering::Relaxed);
-        let batches = proposal(sequencer.clone(), SlotContext::bare(SLOT - 1).view(), 0, &[], &[]).await;
-        counts.push(batches.concat().len());
-    }
-    assert_eq!(counts, [1, 2, 4, 5, 3, 1]);
 }
 
 #[tokio::test]
