@@ -120,11 +120,14 @@ impl Simulator for AtPin<'_> {
     }
 
     async fn dry_run(&self, task: &Task) -> Result<Trial, RpcError> {
-        self.dry_runs.dry_run(Certified::executing(self.domain, task), self.block()).await
+        let operation = Certified { validatesOnly: self.skips_calls(task), ..Certified::new(self.domain, task) };
+        self.dry_runs.dry_run(operation, self.block()).await
     }
 
-    async fn validate(&self, task: &Task) -> Result<Trial, RpcError> {
-        self.dry_runs.dry_run(Certified::validating(self.domain, task), self.block()).await
+    /// A paymaster's context can fail an operation after its validation. Without call gas, the dry run measures the
+    /// verification gas, which is signed.
+    fn skips_calls(&self, task: &Task) -> bool {
+        task.op.paymaster.is_none() && task.op.call_gas > 0
     }
 
     fn expected_call_gas(&self) -> Option<u64> {

@@ -33,7 +33,7 @@ use tracing::Instrument;
 use self::batches::{Cutter, OwnTask};
 use self::prices::Prices;
 use self::selection::Selection;
-use self::sequence::Sequencer;
+use self::sequence::{Passes, Sequencer, Unsimulated};
 use crate::load::reports::Reports;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
@@ -91,6 +91,7 @@ pub struct Propose {
     pub(super) reports: Arc<Reports>,
     /// `None` without a chain, in tests.
     pub(super) sequencer: Option<Sequencer>,
+    pub(super) unsimulated: Unsimulated,
     /// Open slots.
     pub open: BTreeMap<Slot, OpenSlot>,
 }
@@ -121,9 +122,8 @@ pub struct OpenSlot {
 
 /// A proposal that is being simulated in order. The stage keeps receiving other proposals meanwhile.
 struct Simulating {
-    /// Returns the candidates that succeed.
-    passing: JoinHandle<Vec<OwnTask>>,
-    candidates: usize,
+    passes: JoinHandle<Passes>,
+    candidates: Vec<OwnTask>,
     /// The number of occurrences in this slot's other proposals when it began.
     covered: usize,
     /// The accounts' nonces whose operations were in flight then.
@@ -249,7 +249,7 @@ impl Propose {
     async fn propose_ready_slots(&mut self) {
         self.prune();
         let is_ready = |slot: Slot, open: &OpenSlot| match &open.simulating {
-            Some(simulating) => simulating.passing.is_finished(),
+            Some(simulating) => simulating.passes.is_finished(),
             None => !open.done && self.time_to_turn(slot, open).is_zero(),
         };
         let ready: Vec<Slot> =
@@ -310,8 +310,10 @@ impl Propose {
             && (restarts > MAX_RESTARTS || is_current(&simulated))
         {
             // The simulation handles its own errors. If its task panicked or was cancelled, nothing is proposed.
-            let mut tasks = simulated.passing.await.unwrap_or_default();
-            metrics::counter!("ditto_operator_left_out_total").increment((simulated.candidates - tasks.len()) as u64);
+            let Ok(passes) = simulated.passes.await else { return Some(Vec::new()) };
+            let candidates = simulated.candidates.len();
+            let mut tasks = self.unsimulated.select(simulated.candidates, &passes);
+            metrics::counter!("ditto_operator_left_out_total").increment((candidates - tasks.len()) as u64);
             // After the last restart, others may have proposed some of them.
             let view = open.context.view();
             let is_awaited = |(task, _): &OwnTask| self.in_flight.unexecuted.is_awaited(task, &view);
@@ -333,10 +335,9 @@ impl Propose {
             checkable: self.reports.checkable(context),
         };
         let tasks = selection.candidates();
-        let candidates = tasks.len();
         let earlier = if tasks.is_empty() { Vec::new() } else { selection.earlier(steps) };
         // A single operation has already passed its own dry run.
-        if candidates + earlier.len() <= 1 {
+        if tasks.len() + earlier.len() <= 1 {
             return Some(tasks);
         }
         let Some(sequencer) = self.sequencer.clone() else { return Some(tasks) };
@@ -344,9 +345,10 @@ impl Propose {
         let until = Deadline::after(
             Duration::from_secs(self.network.slot_seconds) / SIMULATION_SLOT_DIVISOR + context.extension,
         );
-        let passing = async move { sequencer.passing(earlier, tasks, pin, until).await };
-        let passing = tokio::spawn(passing.instrument(spans::slot(slot)));
-        open.simulating = Some(Simulating { passing, candidates, covered, in_flight, restarts });
+        let candidates = tasks.clone();
+        let passes = async move { sequencer.passes(earlier, tasks, pin, until).await };
+        let passes = tokio::spawn(passes.instrument(spans::slot(slot)));
+        open.simulating = Some(Simulating { passes, candidates, covered, in_flight, restarts });
         None
     }
 

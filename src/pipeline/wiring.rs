@@ -44,7 +44,7 @@ use crate::pipeline::engine::engine_id;
 use crate::pipeline::messages::{Ballot, Due, JudgeInput, Judged, ProposeInput, Simulated, Unplanned, ValueInput};
 use crate::pipeline::plan::{Ahead, Begun, Checks, Delegation, Opener, PROPOSED_QUEUE, Plan, Scheduler};
 use crate::pipeline::propose::Propose;
-use crate::pipeline::propose::sequence::Sequencer;
+use crate::pipeline::propose::sequence::{Sequencer, Unsimulated};
 use crate::pipeline::simulate::{Runs, Simulate};
 use crate::pipeline::values::Deliveries;
 use crate::slashing_protection::Journal;
@@ -288,6 +288,7 @@ impl Wiring {
                 dry_runs: self.operations.clone(),
                 entry_point: self.contracts.entry_point,
             }),
+            unsimulated: Unsimulated::default(),
             open: BTreeMap::new(),
         }
     }

@@ -126,14 +126,8 @@ pub mod dry_run {
     impl DryRun::Certified {
         /// A task's operation, to be validated and executed.
         #[must_use]
-        pub fn executing(domain: &SigningDomain, task: &Task) -> Self {
+        pub fn new(domain: &SigningDomain, task: &Task) -> Self {
             Self { op: task.packed().into(), consent: domain.consent(task).eip712_hash_struct(), validatesOnly: false }
-        }
-
-        /// A task's operation, to be validated only. The outcome is the same, but its gas excludes the calls.
-        #[must_use]
-        pub fn validating(domain: &SigningDomain, task: &Task) -> Self {
-            Self { validatesOnly: true, ..Self::executing(domain, task) }
         }
     }
 }

@@ -143,8 +143,8 @@ impl Plan {
                 Ok(true) => Ok(due),
                 Ok(false) => Err(Ending::Unsponsored),
                 Err(error) => {
-                    self.stats.failures.failed(Work::Trials, context.slot, &error);
-                    Err(Ending::Result(LocalResult::Trouble(Trouble::Rpc)))
+                    tracing::warn!(%error, "a run is deferred, because its paymaster cannot be asked");
+                    Err(Ending::Deferred(Deferral::NoTime))
                 }
             },
             Err(_) if origin == Origin::Proposed && self.has_passed(context) => {

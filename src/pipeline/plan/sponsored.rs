@@ -4,6 +4,7 @@ use alloy::primitives::B256;
 use ditto_chain::RpcError;
 use ditto_chain::bindings::dry_run::DryRun::Certified;
 use ditto_evaluator::Run;
+use ditto_protocol::network::gas_excess;
 use ditto_protocol::paymaster::{Payer, Paymaster};
 use ditto_protocol::task::{ConsentTerms, Share, Task};
 use ditto_workflow::dry_run::{Trial, with_margin};
@@ -29,13 +30,16 @@ impl Plan {
         let need = self.admit_sponsored(due, context);
         // Boxed, so that the checks of other workflows stay small.
         let asking = Box::pin(async {
-            let has_consent = match need {
-                Need::Nothing => true,
-                Need::Trial => self.ask(paymaster, due, context).await?,
-                Need::Funds => false,
+            let consent = match need {
+                Need::Nothing => Ok(true),
+                Need::Trial => self.ask(paymaster, due, context).await,
+                Need::Funds => Ok(false),
             };
             let account = Payer::Account(workflow.account);
-            Ok(has_consent || funds::can_pay(&self.target, self.contracts, account, context).await)
+            if matches!(consent, Ok(true)) || funds::can_pay(&self.target, self.contracts, account, context).await {
+                return Ok(true);
+            }
+            consent
         });
         context.end.within(asking).await.unwrap_or(Ok(need != Need::Funds))
     }
@@ -68,7 +72,12 @@ impl Plan {
         };
         let task =
             Task { occurrence: due.occurrence, op, terms, evidence: Vec::new(), inputs: Vec::new(), run: B256::ZERO };
-        let Trial::Fails(data) = self.dry_runs.dry_run(Certified::validating(&self.domain, &task), block).await? else {
+        // No dry run has that much gas, which would look like the endpoint's fault.
+        if gas_excess(&self.network.at(context.slot), std::slice::from_ref(&task)).is_some() {
+            context.sponsors.refused(workflow.id, context.slot, false);
+            return Ok(false);
+        }
+        let Trial::Fails(data) = self.dry_runs.dry_run(Certified::new(&self.domain, &task), block).await? else {
             context.sponsors.accepted(workflow.id, false);
             return Ok(true);
         };

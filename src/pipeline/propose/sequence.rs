@@ -3,11 +3,12 @@
 //! Each operation has passed its dry run alone, but many may sell into one pool or spend one balance. Those that would
 //! revert are left out, and wait for a later slot. This decides no verdict.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use alloy::primitives::{Address, B256, Bytes, U256};
 use ditto_chain::CallSequence::Step;
 use ditto_chain::{Batcher, CallSequence, RpcError, StepResult};
+use ditto_protocol::task::Occurrence;
 use ditto_runtime::stage::Deadline;
 use ditto_workflow::dry_run::DryRuns;
 use futures::TryFutureExt;
@@ -32,6 +33,31 @@ pub(crate) struct Sequencer {
     pub node: Batcher,
     pub dry_runs: DryRuns,
     pub entry_point: Address,
+}
+
+/// Whether each operation succeeds at its place. Those that were not simulated are missing.
+pub(super) type Passes = HashMap<Occurrence, bool>;
+
+/// How many operations may be proposed without a simulation.
+///
+/// A busy moment in a crash must not let all sales revert, and an endpoint that answers no simulation must not stop the
+/// network. So it is one, and doubles with each proposal in a row that has no result at all.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Unsimulated {
+    doublings: u32,
+}
+
+impl Unsimulated {
+    /// Keeps the candidates of a proposal that pass, and the allowed number of those without a result.
+    pub(super) fn select(&mut self, mut candidates: Vec<OwnTask>, passes: &Passes) -> Vec<OwnTask> {
+        let compete = passes.values().any(|passes| !passes);
+        let allowed = if compete { 0 } else { 2_usize.saturating_pow(self.doublings) };
+        self.doublings = if passes.is_empty() { self.doublings.saturating_add(1) } else { 0 };
+        let mut unsimulated = std::iter::repeat_n(true, allowed);
+        candidates
+            .retain(|(task, _)| passes.get(&task.occurrence).copied().or_else(|| unsimulated.next()) == Some(true));
+        candidates
+    }
 }
 
 impl Sequencer {
@@ -68,59 +94,53 @@ impl Sequencer {
         Ok(())
     }
 
-    /// The candidates that succeed after the `earlier` operations and each other.
+    /// Whether the candidates succeed after the `earlier` operations and each other.
     ///
     /// A candidate may repeat an earlier operation that is overdue. That one can still execute even if the candidate is left
     /// out, so it keeps its place against all new ones.
-    pub(super) async fn passing(
+    pub(super) async fn passes(
         &self,
         earlier: Vec<Earlier>,
-        mut candidates: Vec<OwnTask>,
+        candidates: Vec<OwnTask>,
         pin: B256,
         until: Deadline,
-    ) -> Vec<OwnTask> {
+    ) -> Passes {
         let own_nonce = |(task, _): &OwnTask| (task.op.sender, task.op.nonce);
         let earlier_nonce = |other: &Earlier| (other.step.account, other.step.nonce);
         let in_flight: HashSet<_> = earlier.iter().map(earlier_nonce).collect();
         let proposed: HashSet<_> = candidates.iter().map(own_nonce).collect();
-        let (repeats, new) = candidates.iter().cloned().partition(|own| in_flight.contains(&own_nonce(own)));
+        let (repeats, new) = candidates.into_iter().partition(|own| in_flight.contains(&own_nonce(own)));
         let unrepeated = earlier.iter().filter(|other| !proposed.contains(&earlier_nonce(other))).cloned().collect();
         let (repeats, new) = futures::join!(
-            self.passing_by_tip(unrepeated, repeats, pin, until),
-            self.passing_by_tip(earlier, new, pin, until)
+            self.passes_by_tip(unrepeated, repeats, pin, until),
+            self.passes_by_tip(earlier, new, pin, until)
         );
-        let passing: HashSet<_> = repeats.iter().chain(&new).map(|(task, _)| task.occurrence).collect();
-        candidates.retain(|(task, _)| passing.contains(&task.occurrence));
-        candidates
+        repeats.into_iter().chain(new).collect()
     }
 
     /// Candidates may overtake the earlier operations with a lower tip, so they must also succeed without those.
-    async fn passing_by_tip(
+    async fn passes_by_tip(
         &self,
         earlier: Vec<Earlier>,
         mut candidates: Vec<OwnTask>,
         pin: B256,
         until: Deadline,
-    ) -> Vec<OwnTask> {
-        if candidates.is_empty() {
-            return candidates;
-        }
-        let tip = candidates.iter().map(|(task, _)| task.op.max_priority_fee).max().unwrap_or_default();
+    ) -> Passes {
+        let mut passes = Passes::new();
+        let Some(tip) = candidates.iter().map(|(task, _)| task.op.max_priority_fee).max() else { return passes };
         if earlier.iter().any(|other| other.tip < tip) {
             let ahead = earlier.iter().filter(|other| other.tip >= tip).map(|other| other.step.clone()).collect();
-            candidates = self.passing_after(ahead, candidates, pin, until).await;
+            passes = self.passes_after(ahead, &candidates, pin, until).await;
+            candidates.retain(|(task, _)| passes.get(&task.occurrence) == Some(&true));
+            // The others need the second result too.
+            passes.retain(|_, passes| !*passes);
         }
         let all = earlier.into_iter().map(|other| other.step).collect();
-        self.passing_after(all, candidates, pin, until).await
+        passes.extend(self.passes_after(all, &candidates, pin, until).await);
+        passes
     }
 
-    async fn passing_after(
-        &self,
-        earlier: Vec<Step>,
-        mut candidates: Vec<OwnTask>,
-        pin: B256,
-        until: Deadline,
-    ) -> Vec<OwnTask> {
+    async fn passes_after(&self, earlier: Vec<Step>, candidates: &[OwnTask], pin: B256, until: Deadline) -> Passes {
         let steps: Vec<Step> = candidates.iter().map(|(task, _)| Step::from(&task.op)).collect();
         let mut passes = Vec::new();
         let simulating = async {
@@ -132,11 +152,7 @@ impl Sequencer {
             Some(Err(error)) => tracing::warn!(%error, "cannot simulate a proposal in order"),
             None => tracing::warn!("no time to simulate a whole proposal in order"),
         }
-        // A slow endpoint must not stop the network. So the rest is proposed, unless operations are known to compete.
-        let keeps_rest = !passes.contains(&false);
-        let mut passes = passes.into_iter();
-        candidates.retain(|_| passes.next().unwrap_or(keeps_rest));
-        candidates
+        candidates.iter().map(|(task, _)| task.occurrence).zip(passes).collect()
     }
 
     async fn run(&self, steps: Vec<Step>, pin: B256, gas: u64) -> Result<Vec<StepResult>, RpcError> {

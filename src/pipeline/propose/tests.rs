@@ -103,6 +103,7 @@ impl Bench {
             in_flight: Arc::default(),
             reports,
             sequencer: None,
+            unsimulated: Unsimulated::default(),
             open: BTreeMap::new(),
         };
         let mut bench = Self { propose, clock, heard, base_fee: 0, _judge: inbox, _state: state };

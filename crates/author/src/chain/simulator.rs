@@ -179,7 +179,7 @@ impl Simulator for Assumed<'_> {
         let call = DryRun::dryRunCall {
             entryPoint: entry_point,
             module,
-            operations: vec![DryRun::Certified::executing(&domain, task)],
+            operations: vec![DryRun::Certified::new(&domain, task)],
             beneficiary: BENEFICIARY,
         };
         let tried = self.only(self.call(hook, &DryRun::DEPLOYED_BYTECODE, &call, session).await?)?;

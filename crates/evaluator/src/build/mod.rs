@@ -91,7 +91,7 @@ pub struct Built {
     pub task: Task,
     /// The certificate's cost, which determines the operation's `preVerificationGas` in a batch.
     pub certificate: CertificateCost,
-    /// The gas that the EntryPoint used in [`Simulator::validate`].
+    /// The gas that the EntryPoint used for it. If the simulator skips the calls, that of its validation plus theirs.
     pub gas_used: u64,
     /// The gas that its calls used.
     pub call_gas_used: u64,

@@ -166,7 +166,10 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if depends_on_gas {
             tried = Box::pin(self.try_all_gas(&outline, measured)).await?;
         }
-        let Accepted { task, certificate, gas_used } = tried.accepted()?;
+        let Accepted { task, certificate, mut gas_used } = tried.accepted()?;
+        if self.chain.skips_calls(&task) {
+            gas_used = gas_used.saturating_add(call_gas_used);
+        }
         Ok(Built { task, certificate, gas_used, call_gas_used, depends_on_gas, reads, calls, trailer })
     }
 
@@ -276,7 +279,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if let Some((gas, most)) = gas_excess(&rules, std::slice::from_ref(&alone)) {
             return Err(Refusal::Transaction { gas, most }.into());
         }
-        match self.chain.validate(&alone).await? {
+        match self.chain.dry_run(&alone).await? {
             Trial::Works { gas } => Ok(Accepted { task, certificate, gas_used: gas }),
             Trial::Fails(data) => Err(Refusal::Validation { data }.into()),
         }

@@ -57,9 +57,9 @@ pub trait Simulator {
     /// Passes the operation to the EntryPoint as if it had its certificate.
     async fn dry_run(&self, task: &Task) -> Result<Trial, RpcError>;
 
-    /// Like [`Self::dry_run`], but may stop before the calls, which cannot change the outcome. The gas then excludes them.
-    async fn validate(&self, task: &Task) -> Result<Trial, RpcError> {
-        self.dry_run(task).await
+    /// Whether [`Self::dry_run`] stops before this operation's calls, so that its gas excludes them. It never changes the result.
+    fn skips_calls(&self, _task: &Task) -> bool {
+        false
     }
 
     /// The probable gas limit of the operation's calls. It is tried while the gas is measured, which saves a round trip

@@ -293,7 +293,7 @@ impl Submit {
         let mut remaining: Vec<_> = tasks.collect();
         let tried = remaining.len();
         while !remaining.is_empty() {
-            let operations = remaining.iter().map(|(_, task)| DryRun::Certified::validating(&self.domain, task));
+            let operations = remaining.iter().map(|(_, task)| DryRun::Certified::new(&self.domain, task));
             let call = DryRun::dryRunCall {
                 entryPoint: contracts.entry_point,
                 module: contracts.validator_module,

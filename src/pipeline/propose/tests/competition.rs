@@ -66,6 +66,19 @@ async fn in_shallow_pool_after(earlier: SlotView, rank: usize, in_flight: &[Task
     bench.proposed()
 }
 
+#[test]
+fn unsimulated_operations_begin_with_one_and_double_while_nothing_is_known() {
+    let own = |workflow| (task(workflow), TaskHashes { operation: B256::ZERO, proof: B256::ZERO });
+    let mut unsimulated = Unsimulated::default();
+    let mut proposed = |results: &[bool]| {
+        let passes = (1..).map(|workflow| task(workflow).occurrence).zip(results.iter().copied()).collect();
+        unsimulated.select((1..=20).map(own).collect(), &passes).len()
+    };
+    assert_eq!([proposed(&[]), proposed(&[]), proposed(&[])], [1, 2, 4]);
+    assert_eq!(proposed(&[true, false, true]), 2, "they compete");
+    assert_eq!([proposed(&[true; 5]), proposed(&[true; 5]), proposed(&[])], [6, 6, 1]);
+}
+
 #[tokio::test]
 #[test_fork::fork]
 async fn every_rank_leaves_out_what_would_revert() {
