@@ -103,7 +103,10 @@ fn standbys_do_not_repeat_the_queue_of_a_busy_aggregator() {
 /// In this case, the aggregator sends only the first batch of each proposal, for which the standbys then wait in vain.
 #[test]
 fn standbys_do_not_repeat_a_batch_that_was_sent_while_they_waited() {
-    pass("9500255", &[]);
+    let text = pass("9500255", &["--log"]);
+    // Two expired certificates for the same operations would resume each other at every poll.
+    let resumed = text.matches("waited for another one").count();
+    assert!(text.contains("ditto_settlement") && resumed < 20, "{resumed}");
 }
 
 /// In this case, a certificate expires while the submit stage prepares another one for the same operations. Few
