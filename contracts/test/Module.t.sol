@@ -315,16 +315,6 @@ contract ModuleTest is Network {
         Tried[] memory alone = IDryRun(hook_).dryRun(ENTRY_POINT, address(module), last, payable(address(0xbe)));
         check(alone[0].ok && alone[0].gasUsed == tried[2].gasUsed, "the gas does not depend on the others");
 
-        for (uint256 i = 0; i < 3; ++i) {
-            trials[i].validatesOnly = true;
-        }
-        Tried[] memory validated = IDryRun(hook_).dryRun(ENTRY_POINT, address(module), trials, payable(address(0xbe)));
-        for (uint256 i = 0; i < 3; ++i) {
-            check(validated[i].ok == tried[i].ok, "validation alone has the same outcome");
-            check(keccak256(validated[i].reason) == keccak256(tried[i].reason), "and the same reason");
-        }
-        check(validated[0].gasUsed + 20_000 < tried[0].gasUsed, "it leaves out the calls");
-
         // Trials without enough gas are left out, so that the caller can repeat them.
         tried = IDryRun(hook_).dryRun{gas: 700_000}(ENTRY_POINT, address(module), trials, payable(address(0xbe)));
         check(tried.length > 0 && tried.length < 3 && tried[0].ok, "the trials stop when the gas runs out");

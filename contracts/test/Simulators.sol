@@ -10,7 +10,6 @@ interface IDryRun {
     struct Certified {
         PackedUserOperation op;
         bytes32 consent;
-        bool validatesOnly;
     }
 
     struct Question {

@@ -120,14 +120,7 @@ impl Simulator for AtPin<'_> {
     }
 
     async fn dry_run(&self, task: &Task) -> Result<Trial, RpcError> {
-        let operation = Certified { validatesOnly: self.skips_calls(task), ..Certified::new(self.domain, task) };
-        self.dry_runs.dry_run(operation, self.block()).await
-    }
-
-    /// A paymaster's context can fail an operation after its validation. Without call gas, the dry run measures the
-    /// verification gas, which is signed.
-    fn skips_calls(&self, task: &Task) -> bool {
-        task.op.paymaster.is_none() && task.op.call_gas > 0
+        self.dry_runs.dry_run(Certified::new(self.domain, task), self.block()).await
     }
 
     fn expected_call_gas(&self) -> Option<u64> {

@@ -18,16 +18,10 @@ import {Trial, Tried} from "./Trial.sol";
 /// @dev No storage, no immutables: the deployed bytecode works at any address.
 contract DryRun {
     /// @param consent hashStruct(UserOpConsent) of the operation
-    /// @param validatesOnly whether to stop before its calls, which cannot make handleOps fail
     struct Certified {
         PackedUserOperation op;
         bytes32 consent;
-        bool validatesOnly;
     }
-
-    /// The EntryPoint's refusal of a malformed operation. It wraps the reverts of accounts and paymasters, so they cannot
-    /// imitate it.
-    bytes private constant MALFORMED = abi.encodeWithSignature("Error(string)", "AA93 invalid paymasterAndData");
 
     /// The prefixes of `accountId` in Nexus and Kernel 3.
     bytes15 private constant NEXUS = "biconomy.nexus.";
@@ -155,10 +149,8 @@ contract DryRun {
         }
         bytes32[] memory consents = new bytes32[](1);
         consents[0] = certified.consent;
-        // The EntryPoint validates all operations before it executes one, so a malformed second one stops it in between.
-        PackedUserOperation[] memory ops = new PackedUserOperation[](certified.validatesOnly ? 2 : 1);
+        PackedUserOperation[] memory ops = new PackedUserOperation[](1);
         ops[0] = certified.op;
-        if (certified.validatesOnly) ops[1].paymasterAndData = hex"00";
         IDittoValidatorModule(module).authorize(consents);
 
         bytes memory data = abi.encodeCall(IEntryPoint.handleOps, (ops, beneficiary));
@@ -167,20 +159,7 @@ contract DryRun {
         assembly ("memory-safe") {
             ok := call(gasGiven, entryPoint, 0, add(data, 0x20), mload(data), 0, 0)
         }
-        uint256 gasUsed = before - gasleft();
-        Trial.end(certified.validatesOnly ? _hasReturned(MALFORMED) : ok, gasUsed);
-    }
-
-    /// @dev Whether the last call has ended with this data.
-    function _hasReturned(bytes memory expected) private pure returns (bool isEqual) {
-        assembly ("memory-safe") {
-            let size := mload(expected)
-            if eq(returndatasize(), size) {
-                let scratch := mload(0x40)
-                returndatacopy(scratch, 0, size)
-                isEqual := eq(keccak256(scratch, size), keccak256(add(expected, 0x20), size))
-            }
-        }
+        Trial.end(ok, before - gasleft());
     }
 
     /// @dev Gas for handleOps with an operation: its limits and its paymaster's, the part that nested calls withhold

@@ -124,10 +124,10 @@ pub mod dry_run {
     );
 
     impl DryRun::Certified {
-        /// A task's operation, to be validated and executed.
+        /// A task's operation, with the consent that its certificate would give.
         #[must_use]
         pub fn new(domain: &SigningDomain, task: &Task) -> Self {
-            Self { op: task.packed().into(), consent: domain.consent(task).eip712_hash_struct(), validatesOnly: false }
+            Self { op: task.packed().into(), consent: domain.consent(task).eip712_hash_struct() }
         }
     }
 }

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use alloy::primitives::{Address, B256, Bytes, FixedBytes, U256, Uint, keccak256};
-use alloy::sol_types::{Revert, SolError, SolValue};
+use alloy::sol_types::SolValue;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
 use ditto_chain::{Batcher, ChainConfig, ContractsConfig, Head, Rpc};
 use ditto_operator::observe::history::History;
@@ -48,16 +48,6 @@ fn returns(bytes: &[u8]) -> String {
     alloy::hex::encode_prefixed(code)
 }
 
-/// Code that returns a zero. Like the EntryPoint, it refuses the malformed second operation that ends a validation.
-fn entry_point_code() -> String {
-    let refusal = Revert::from("AA93 invalid paymasterAndData").abi_encode();
-    let size = refusal.len();
-    // Jumps to 13 if the word at 0x44, the number of operations in `handleOps`, is 2.
-    let accepts = "604435600214600d5760205ff3";
-    // JUMPDEST, and REVERT with the bytes from 24 on.
-    format!("0x{accepts}5b60{size:02x}60185f3960{size:02x}5ffd{}", alloy::hex::encode(refusal))
-}
-
 /// A chain with such contracts, and the proxy that counts the requests.
 pub struct Fixture {
     pub anvil: Anvil,
@@ -85,7 +75,7 @@ impl Fixture {
         };
         for (at, code) in [
             (MODULE, returns(&session.abi_encode())),
-            (ENTRY_POINT, entry_point_code()),
+            (ENTRY_POINT, returns(&[0; 32])),
             (REGISTRY, returns(&(Bytes::from(policy),).abi_encode_params())),
         ] {
             anvil.ask("anvil_setCode", json!([at, code])).await;
@@ -126,7 +116,6 @@ impl Fixture {
             end: Deadline::none(),
             proposed_until: Deadline::none(),
             early_until: None,
-            is_pin_assumed: false,
             gate: Arc::default(),
             sponsors: Arc::default(),
             bytes: Default::default(),

@@ -211,7 +211,7 @@ mod tests {
             paymasterAndData: bytes(),
             signature: bytes(),
         };
-        let operations = vec![DryRun::Certified { op, consent: hash, validatesOnly: true }; 5];
+        let operations = vec![DryRun::Certified { op, consent: hash }; 5];
         let run = DryRun::dryRunCall { entryPoint: account, module: account, operations, beneficiary: account };
         assert_eq!(of(&run.abi_encode()), Some(5));
         assert_eq!(of(&DryRun::fundsCall { entryPoint: account, accounts: vec![account] }.abi_encode()), None);

@@ -166,10 +166,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if depends_on_gas {
             tried = Box::pin(self.try_all_gas(&outline, measured)).await?;
         }
-        let Accepted { task, certificate, mut gas_used } = tried.accepted()?;
-        if self.chain.skips_calls(&task) {
-            gas_used = gas_used.saturating_add(call_gas_used);
-        }
+        let Accepted { task, certificate, gas_used } = tried.accepted()?;
         Ok(Built { task, certificate, gas_used, call_gas_used, depends_on_gas, reads, calls, trailer })
     }
 

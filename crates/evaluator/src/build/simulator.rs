@@ -57,11 +57,6 @@ pub trait Simulator {
     /// Passes the operation to the EntryPoint as if it had its certificate.
     async fn dry_run(&self, task: &Task) -> Result<Trial, RpcError>;
 
-    /// Whether [`Self::dry_run`] stops before this operation's calls, so that its gas excludes them. It never changes the result.
-    fn skips_calls(&self, _task: &Task) -> bool {
-        false
-    }
-
     /// The probable gas limit of the operation's calls. It is tried while the gas is measured, which saves a round trip
     /// if it is right. It never changes the result.
     fn expected_call_gas(&self) -> Option<u64> {

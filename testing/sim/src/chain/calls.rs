@@ -49,29 +49,6 @@ fn dry_run_reason(reason: &str) -> Bytes {
     if reason == NO_CODE { Bytes::new() } else { failed_op(reason) }
 }
 
-fn dry_run(state: &State, certified: &DryRun::Certified, time: u64) -> DryRun::Tried {
-    let op = Center::PackedUserOperation {
-        sender: certified.op.sender,
-        nonce: certified.op.nonce,
-        initCode: certified.op.initCode.clone(),
-        callData: certified.op.callData.clone(),
-        accountGasLimits: certified.op.accountGasLimits,
-        preVerificationGas: certified.op.preVerificationGas,
-        gasFees: certified.op.gasFees,
-        paymasterAndData: certified.op.paymasterAndData.clone(),
-        signature: certified.op.signature.clone(),
-    };
-    let reason = refused(state, &op, time).map(dry_run_reason);
-    let calls = operation::read(&op.callData).calls;
-    let whole = market::OPERATION_GAS + state.payer(op.sender).validation_gas(&calls);
-    let left_out = if certified.validatesOnly { token::call_gas(&calls) } else { 0 };
-    DryRun::Tried {
-        ok: reason.is_none(),
-        gasUsed: U256::from(whole.saturating_sub(left_out)),
-        reason: reason.unwrap_or_default(),
-    }
-}
-
 /// Answers the module's two questions about spent occurrences.
 fn spent(state: &State, data: &[u8]) -> Result<Vec<u8>, Bytes> {
     Ok(match selector(data) {
@@ -292,7 +269,26 @@ impl Chain {
             }
             DryRun::dryRunCall::SELECTOR => {
                 let call = decoded::<DryRun::dryRunCall>(data)?;
-                let tried = |certified| dry_run(state, certified, block.time);
+                let tried = |certified: &DryRun::Certified| {
+                    let op = Center::PackedUserOperation {
+                        sender: certified.op.sender,
+                        nonce: certified.op.nonce,
+                        initCode: certified.op.initCode.clone(),
+                        callData: certified.op.callData.clone(),
+                        accountGasLimits: certified.op.accountGasLimits,
+                        preVerificationGas: certified.op.preVerificationGas,
+                        gasFees: certified.op.gasFees,
+                        paymasterAndData: certified.op.paymasterAndData.clone(),
+                        signature: certified.op.signature.clone(),
+                    };
+                    let reason = refused(state, &op, block.time).map(dry_run_reason);
+                    let validation = state.payer(op.sender).validation_gas(&operation::read(&op.callData).calls);
+                    DryRun::Tried {
+                        ok: reason.is_none(),
+                        gasUsed: U256::from(market::OPERATION_GAS + validation),
+                        reason: reason.unwrap_or_default(),
+                    }
+                };
                 DryRun::dryRunCall::abi_encode_returns(&call.operations.iter().map(tried).collect())
             }
             CallMeter::meterCall::SELECTOR => {
