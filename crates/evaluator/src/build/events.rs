@@ -4,15 +4,17 @@
 //! again with fewer. The place of the first bad call shows how many to try.
 
 use std::collections::HashMap;
-use std::ops::Range;
+use std::task::Poll;
 
 use alloy::primitives::B256;
 use ditto_sandbox_api::Call;
 use ditto_sandbox_api::outcome::Outcome;
 use futures::StreamExt;
+use futures::future::{Either, ready};
 use futures::lock::Mutex;
 use futures::stream::FuturesOrdered;
 
+use super::bisection::Bisection;
 use super::failures::{Blame, Fault, estimated_limit};
 use super::false_returns::up_to_last_token;
 use super::items::reduced_count;
@@ -58,10 +60,19 @@ impl FailedCalls {
     fn valid_events(&self, count: usize) -> usize {
         count * self.valid_prefix.unwrap_or_default() / self.calls.len().max(1)
     }
+
+    /// Estimates how many events to try next, after `count` of them have failed.
+    fn next_count(&self, count: usize) -> usize {
+        match self.valid_prefix {
+            // With fewer calls than events, the first one may stand for many.
+            Some(valid_prefix) if valid_prefix > 0 || self.calls.len() >= count => self.valid_events(count),
+            _ => reduced_count(count, &self.fault.refusal, 1),
+        }
+    }
 }
 
-/// Attempts that have failed, by the number of events before them, and of their own.
-type KnownFailures = HashMap<(usize, usize), Box<FailedCalls>>;
+/// Attempts that were made ahead, by the number of events before them, and of their own.
+type KnownAttempts = HashMap<(usize, usize), Attempt>;
 
 /// The events before the ones that are being tried. Each either failed alone, or gave the script nothing to do.
 #[derive(Default)]
@@ -122,20 +133,15 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
 
     /// Searches for events that give an operation, and passes those that fail if the workflow skips them.
     async fn search(&self, session: &Session, first: Ran, passed: &mut PassedEvents) -> Result<Built, Failed> {
-        let logs = &self.run.owed.logs;
         let mut first = Some(first);
-        // The bounds of the bisection, counted from the passed events: the script has nothing to do for `idle` events,
-        // and fails for `failing` events.
-        let mut idle = 0;
-        let mut failing: Option<(usize, Box<FailedCalls>)> = None;
-        let mut count = self.most_events(0);
-        let mut known = KnownFailures::new();
+        let mut bisection = self.bisection_after(0);
+        let mut failing: Option<Box<FailedCalls>> = None;
+        let mut known = KnownAttempts::new();
         for runs_left in (0..MAX_RUNS).rev() {
-            let open = logs.len() - passed.count;
-            let attempt = match (known.remove(&(passed.count, count)), first.take()) {
-                (Some(failed_calls), _) => Attempt::Failed(failed_calls),
-                (None, Some(ran)) if count == logs.len() => self.attempt(session, passed, count, ran).await?,
-                (None, _) => self.attempt(session, passed, count, self.run_with(passed.count, count).await).await?,
+            let count = bisection.count();
+            let attempt = match first.take() {
+                Some(ran) if count == self.run.owed.logs.len() => self.attempt(session, passed, count, ran).await?,
+                _ => self.attempt_unless_known(session, passed, count, &mut known).await?,
             };
             match attempt {
                 Attempt::Built(built) => {
@@ -144,76 +150,124 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                     let with_first = |count| self.with_first(session, passed, count, &sandbox);
                     return self.within_fee_cap(*built, count, with_first).await;
                 }
-                Attempt::Idle if count == open => return Err(Failed::Nothing),
-                Attempt::Idle => idle = count,
-                Attempt::Failed(failed_calls)
-                    if failed_calls.fault.refusal.depends_on_calls() || failed_calls.calls.is_empty() =>
-                {
-                    failing = Some((count, failed_calls));
+                Attempt::Idle if bisection.tries_all() => return Err(Failed::Nothing),
+                Attempt::Idle => bisection.was_idle(),
+                Attempt::Failed(failed) if failed.fault.refusal.depends_on_calls() || failed.calls.is_empty() => {
+                    bisection.has_failed(|| failed.next_count(count));
+                    let are_many = failed.failures > 1 && failed.valid_events(count) == 0;
+                    if are_many && count > 1 && known.is_empty() && self.looks_ahead() {
+                        known = Box::pin(self.look_ahead(session, bisection, &failed, runs_left)).await;
+                    }
+                    failing = Some(failed);
                 }
-                Attempt::Failed(failed_calls) => return Err(failed_calls.fault.refusal.into()),
+                Attempt::Failed(failed) => return Err(failed.fault.refusal.into()),
             }
-            match failing.take() {
-                None => count = (2 * idle).min(open),
-                Some((fails, failed_calls)) if idle + 1 < fails => {
-                    count = if idle == 0 { next_count(fails, &failed_calls) } else { idle.midpoint(fails) };
-                    if count == 1 && known.is_empty() && failed_calls.failures > 1 && self.looks_ahead() {
-                        let events = passed.count..passed.count + failed_calls.failures.min(open);
-                        known = Box::pin(self.look_ahead(session, events, fails, runs_left)).await;
-                    }
-                    failing = Some((fails, failed_calls));
-                }
-                Some((fails, failed_calls)) => {
-                    self.pass(session, passed, fails, *failed_calls).await?;
-                    idle = 0;
-                    count = self.most_events(passed.count);
-                    if count == 0 || self.skips_first() {
-                        return Err(Failed::Nothing);
-                    }
+            if let Some(count) = bisection.up_to_cause()
+                && let Some(failed) = failing.take()
+            {
+                self.pass(session, passed, count, *failed, &mut known).await?;
+                bisection = self.bisection_after(passed.count);
+                if bisection.count() == 0 || self.skips_first() {
+                    return Err(Failed::Nothing);
                 }
             }
         }
-        Err(failing.map_or(Failed::Nothing, |(_, failed_calls)| failed_calls.fault.refusal.into()))
+        Err(failing.map_or(Failed::Nothing, |failed| failed.fault.refusal.into()))
     }
 
-    /// The number of events that the search tries first, after it has passed so many.
-    fn most_events(&self, passed: usize) -> usize {
-        (self.run.owed.logs.len() - passed).min(self.max_size_after_reverts())
+    /// The search among the events after so many `passed` ones.
+    fn bisection_after(&self, passed: usize) -> Bisection {
+        Bisection::new(passed..self.run.owed.logs.len(), self.max_size_after_reverts())
     }
 
     fn looks_ahead(&self) -> bool {
         self.chain.is_distant() && self.skips_failures() && !self.skips_first()
     }
 
-    /// Makes at once up to `runs` attempts that the search makes in turn if these `events` all fail: it tries each one alone,
-    /// and then `size` later ones. At a distant endpoint, their round trips would together outlast the operation's validity.
+    /// Makes at once the attempts of the search's next `runs` runs, on the guess that their calls all fail `like` the last
+    /// ones. At a distant endpoint, their round trips would together outlast the operation's validity.
     ///
     /// This does not change the result, because it keeps only the failures that do not depend on the passed events.
-    async fn look_ahead(&self, session: &Session, events: Range<usize>, size: usize, runs: usize) -> KnownFailures {
-        let pair = |index: usize| [(index, 1), (index + 1, self.most_events(index + 1).min(size))];
-        // The attempt after the last event may work, and then needs its skip records.
-        let mut parts = Vec::from_iter(events.clone().flat_map(pair).filter(|(start, _)| events.contains(start)));
-        parts.dedup();
+    async fn look_ahead(
+        &self,
+        session: &Session,
+        mut bisection: Bisection,
+        like: &FailedCalls,
+        runs: usize,
+    ) -> KnownAttempts {
         let mut attempts = FuturesOrdered::new();
-        for (start, count) in parts.into_iter().take(runs) {
-            let ran = self.run_with(start, count).await;
-            attempts.push_back(async move {
-                let before = PassedEvents { count: start, failed: Vec::new() };
-                (start, count, self.attempt(session, &before, count, ran).await)
-            });
+        let mut causes_left = like.failures;
+        for _ in 0..runs {
+            let (start, count) = (bisection.start(), bisection.count());
+            let mut attempt = Box::pin(self.attempt_ahead(session, start, count, self.run_with(start, count).await));
+            // An idle script and the policy's limits need no request, and so no guess.
+            let attempt = match futures::poll!(&mut attempt) {
+                Poll::Pending => {
+                    bisection.has_failed(|| like.next_count(count));
+                    Either::Left(attempt)
+                }
+                Poll::Ready(attempt) => {
+                    match &attempt {
+                        Some((_, Attempt::Failed(failed))) => bisection.has_failed(|| failed.next_count(count)),
+                        Some(_) if !bisection.tries_all() => bisection.was_idle(),
+                        _ => break,
+                    }
+                    Either::Right(ready(attempt))
+                }
+            };
+            attempts.push_back(attempt);
+            let Some(count) = bisection.up_to_cause() else { continue };
+            if count > 1 {
+                let cause = start + count - 1;
+                let alone = self.attempt_ahead(session, cause, 1, self.run_with(cause, 1).await);
+                attempts.push_back(Either::Left(Box::pin(alone)));
+            }
+            bisection = self.bisection_after(start + count);
+            causes_left -= 1;
+            if causes_left == 0 || bisection.count() == 0 {
+                break;
+            }
         }
-        let mut known = KnownFailures::new();
-        // The search repeats an attempt with any other result, and reports its error.
-        while let Some((start, count, Ok(Attempt::Failed(failed_calls)))) = attempts.next().await
-            && failed_calls.is_independent
-        {
-            let first_event_works = failed_calls.valid_events(count) > 0;
-            known.insert((start, count), failed_calls);
-            if first_event_works {
+        let mut known = KnownAttempts::new();
+        while let Some(Some(((start, count), attempt))) = attempts.next().await {
+            let is_wrong_guess =
+                matches!(&attempt, Attempt::Failed(failed) if failed.failures > 0 && failed.valid_events(count) > 0);
+            known.insert((start, count), attempt);
+            if is_wrong_guess {
                 break;
             }
         }
         known
+    }
+
+    /// An attempt with `count` events from `start` on. `None` if its result may depend on the events before them, or is an
+    /// error: the search then repeats it.
+    async fn attempt_ahead(
+        &self,
+        session: &Session,
+        start: usize,
+        count: usize,
+        ran: Ran,
+    ) -> Option<((usize, usize), Attempt)> {
+        let before = PassedEvents { count: start, failed: Vec::new() };
+        match self.attempt(session, &before, count, ran).await {
+            Ok(Attempt::Idle) => Some(((start, count), Attempt::Idle)),
+            Ok(Attempt::Failed(failed)) if failed.is_independent => Some(((start, count), Attempt::Failed(failed))),
+            _ => None,
+        }
+    }
+
+    async fn attempt_unless_known(
+        &self,
+        session: &Session,
+        passed: &PassedEvents,
+        count: usize,
+        known: &mut KnownAttempts,
+    ) -> Result<Attempt, Failed> {
+        match known.remove(&(passed.count, count)) {
+            Some(attempt) => Ok(attempt),
+            None => self.attempt(session, passed, count, self.run_with(passed.count, count).await).await,
+        }
     }
 
     /// The operation for `count` events after the passed ones. A run has one place in the `sandbox`, also if it tries several
@@ -241,6 +295,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         passed: &mut PassedEvents,
         count: usize,
         failed_calls: FailedCalls,
+        known: &mut KnownAttempts,
     ) -> Result<(), Failed> {
         let last = passed.count + count - 1;
         let key = Key::from_event(&self.run.owed.logs[last]);
@@ -251,7 +306,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         // A script may wait for several events, and then act on all of them. None of those may be dropped.
         if count > 1 {
             let before = PassedEvents { count: last, failed: Vec::new() };
-            let alone = self.attempt(session, &before, 1, self.run_with(last, 1).await).await?;
+            let alone = self.attempt_unless_known(session, &before, 1, known).await?;
             if !matches!(alone, Attempt::Failed(alone) if alone.calls == failed_calls.calls) {
                 return Err(blocked);
             }
@@ -364,7 +419,11 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             // `ItemMeter` lacks the account's own code, so the real dry run decides about a revert.
             Ok(built) => {
                 return Ok(match trials.returning_false(own, session.gas)? {
-                    Some((fault, index)) => failed(fault, Some(index)).into(),
+                    Some((fault, index)) => {
+                        // The first call's fault is also the cause of any refusal that skip records lead to.
+                        let failures = trials.failures(own.len());
+                        FailedCalls { failures, is_independent: index == 0, ..failed(fault, Some(index)) }.into()
+                    }
                     None => Attempt::Built(Box::new(built)),
                 });
             }
@@ -394,17 +453,5 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             None => failed(Fault::blocking_run(refusal), None),
         };
         Ok(failed_calls.into())
-    }
-}
-
-/// Estimates how many events to try next, after `count` of them have failed.
-fn next_count(count: usize, failed_calls: &FailedCalls) -> usize {
-    let calls = failed_calls.calls.len();
-    match failed_calls.valid_prefix {
-        // With fewer calls than events, the first one may stand for many.
-        Some(valid_prefix) if valid_prefix > 0 || calls >= count => {
-            failed_calls.valid_events(count).clamp(1, count - 1)
-        }
-        _ => reduced_count(count, &failed_calls.fault.refusal, 1),
     }
 }

@@ -12,6 +12,7 @@
 //!
 //! The other modules support these three:
 //!
+//! - `bisection` chooses how many events to try next.
 //! - `failures` finds the calls that fail, and whose fault that is.
 //! - `false_returns` finds a token that returns `false`.
 //! - `trials` tries a list's first items.
@@ -20,6 +21,7 @@
 //! - `fee_cap` shrinks an operation at high fees.
 //! - `part` records what an operation leaves to the next one.
 
+mod bisection;
 mod events;
 pub(crate) mod failures;
 mod false_returns;
@@ -91,7 +93,7 @@ pub struct Built {
     pub task: Task,
     /// The certificate's cost, which determines the operation's `preVerificationGas` in a batch.
     pub certificate: CertificateCost,
-    /// The gas that the EntryPoint used for it. If the simulator skips the calls, that of its validation plus theirs.
+    /// The gas that the EntryPoint used for it.
     pub gas_used: u64,
     /// The gas that its calls used.
     pub call_gas_used: u64,

@@ -6,6 +6,7 @@
 //! A failure can burn all gas, so one slot cannot try a whole list. Each slot tries it in another order instead.
 
 use std::collections::{HashMap, HashSet};
+use std::task::Poll;
 
 use alloy::primitives::{Address, B256, keccak256};
 use ditto_chain::RpcError;
@@ -13,7 +14,8 @@ use ditto_chain::bindings::item_meter::ItemMeter;
 use ditto_sandbox_api::event::next_run;
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_sandbox_api::{Call, Event};
-use futures::future::try_join_all;
+use futures::StreamExt;
+use futures::stream::FuturesOrdered;
 
 use super::failures::{Fault, estimated_limit};
 use super::session::Session;
@@ -204,14 +206,31 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     pub(super) async fn has_working_event(&self, session: &Session, passed: usize) -> Result<bool, Failed> {
         let mut later = Vec::from_iter(passed..self.run.owed.logs.len());
         later.sort_by_cached_key(|index| self.rank(*index));
-        let mut trials = Vec::new();
+        let mut trials = FuturesOrdered::new();
         for index in later.into_iter().take(MAX_EVENTS) {
-            let calls = self.own_calls(&into_calls(self.run_with(index, 1).await)?).to_vec();
-            if !calls.is_empty() && self.is_allowed(session, &calls) {
-                trials.push(async move { self.try_items(session, &[&calls]).await });
+            trials.push_back(self.event_works(session, self.run_with(index, 1).await));
+            // The script runs while earlier events are tried, and no more once one works.
+            while let Poll::Ready(Some(works)) = futures::poll!(trials.next()) {
+                if works? {
+                    return Ok(true);
+                }
             }
         }
-        Ok(try_join_all(trials).await?.iter().flatten().any(|outcome| works(outcome, session)))
+        while let Some(works) = trials.next().await {
+            if works? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    async fn event_works(&self, session: &Session, ran: Ran) -> Result<bool, Failed> {
+        let calls = into_calls(ran)?;
+        let calls = self.own_calls(&calls);
+        if calls.is_empty() || !self.is_allowed(session, calls) {
+            return Ok(false);
+        }
+        Ok(self.try_items(session, &[calls]).await?.iter().any(|outcome| works(outcome, session)))
     }
 
     async fn search_page(&self, search: &mut Search<'_>, items: &[Item]) -> Result<(), RpcError> {
