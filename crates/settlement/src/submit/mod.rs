@@ -378,7 +378,8 @@ impl Submit {
         let deadline = self.deadline.seconds(&self.rpc, self.contracts.attestation_center).await?;
         // Measured with the chain's clock, which the contract uses.
         let head = self.heads.latest().map_or(0, |head| head.timestamp);
-        right_of_way::not_before(self.clock.schedule(), batch, deadline, after, head).map(Some)
+        let turn = self.right_of_way.first_turn(self.clock.schedule(), batch, deadline).saturating_add(after);
+        if head >= turn { Ok(Some(turn)) } else { Err(SubmitError::NotYet(turn)) }
     }
 
     /// Whether another submitter's transaction with this batch is in the endpoint's pool. If blocks are full or late,
