@@ -3,7 +3,7 @@
 //! Each operation has passed its dry run alone, but many may sell into one pool or spend one balance. Those that would
 //! revert are left out, and wait for a later slot. This decides no verdict.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 use alloy::primitives::{Address, B256, Bytes, U256};
 use ditto_chain::CallSequence::Step;
@@ -12,7 +12,7 @@ use ditto_protocol::task::Occurrence;
 use ditto_runtime::stage::Deadline;
 use ditto_workflow::dry_run::DryRuns;
 use futures::TryFutureExt;
-use futures::future::try_join_all;
+use futures::future::{join_all, try_join_all};
 
 use super::batches::OwnTask;
 use crate::pipeline::messages::SlotContext;
@@ -24,6 +24,8 @@ const MAX_BYTES: usize = 192 * 1024;
 const STEP_BYTES: usize = 7 * 32;
 /// Repeated steps use about a call's gas divided by this, so that each call has gas for new ones.
 const REPEATED_GAS_DIVISOR: u64 = 2;
+/// Most tips for which a proposal is simulated without the operations that they overtake.
+const MAX_TIPS: usize = 3;
 /// Most calls in progress. An endpoint takes eight batches at once, unless it is configured otherwise.
 const CALLS_AT_ONCE: usize = 6;
 
@@ -118,29 +120,37 @@ impl Sequencer {
         repeats.into_iter().chain(new).collect()
     }
 
-    /// Candidates may overtake the earlier operations with a lower tip, so they must also succeed without those.
+    /// A candidate may overtake the earlier operations with a lower tip. So the candidates must succeed after all of them, and
+    /// for each of their tips, after those that offer as much.
     async fn passes_by_tip(
         &self,
         earlier: Vec<Earlier>,
-        mut candidates: Vec<OwnTask>,
+        candidates: Vec<OwnTask>,
         pin: B256,
         until: Deadline,
     ) -> Passes {
-        let mut passes = Passes::new();
-        let Some(tip) = candidates.iter().map(|(task, _)| task.op.max_priority_fee).max() else { return passes };
-        if earlier.iter().any(|other| other.tip < tip) {
-            let ahead = earlier.iter().filter(|other| other.tip >= tip).map(|other| other.step.clone()).collect();
-            passes = self.passes_after(ahead, &candidates, pin, until).await;
-            candidates.retain(|(task, _)| passes.get(&task.occurrence) == Some(&true));
-            // The others need the second result too.
-            passes.retain(|_, passes| !*passes);
+        if candidates.is_empty() {
+            return Passes::new();
         }
-        let all = earlier.into_iter().map(|other| other.step).collect();
-        passes.extend(self.passes_after(all, &candidates, pin, until).await);
+        let tips: BTreeSet<u128> = candidates.iter().map(|(task, _)| task.op.max_priority_fee).collect();
+        let ahead_of =
+            |tip| Vec::from_iter(earlier.iter().filter(|other| other.tip >= tip).map(|other| other.step.clone()));
+        let mut orders = Vec::from_iter(tips.into_iter().rev().take(MAX_TIPS).chain([0]).map(ahead_of));
+        orders.dedup_by_key(|ahead| ahead.len());
+        let results = join_all(orders.into_iter().map(|ahead| self.passes_after(ahead, &candidates, pin, until))).await;
+        let mut passes = Passes::new();
+        for (index, (task, _)) in candidates.iter().enumerate() {
+            let known = Vec::from_iter(results.iter().filter_map(|order| order.get(index).copied()));
+            let reverts = known.contains(&false);
+            if reverts || known.len() == results.len() {
+                passes.insert(task.occurrence, !reverts);
+            }
+        }
         passes
     }
 
-    async fn passes_after(&self, earlier: Vec<Step>, candidates: &[OwnTask], pin: B256, until: Deadline) -> Passes {
+    /// Whether the first candidates succeed, as many as there was time for.
+    async fn passes_after(&self, earlier: Vec<Step>, candidates: &[OwnTask], pin: B256, until: Deadline) -> Vec<bool> {
         let steps: Vec<Step> = candidates.iter().map(|(task, _)| Step::from(&task.op)).collect();
         let mut passes = Vec::new();
         let simulating = async {
@@ -152,7 +162,7 @@ impl Sequencer {
             Some(Err(error)) => tracing::warn!(%error, "cannot simulate a proposal in order"),
             None => tracing::warn!("no time to simulate a whole proposal in order"),
         }
-        candidates.iter().map(|(task, _)| task.occurrence).zip(passes).collect()
+        passes
     }
 
     async fn run(&self, steps: Vec<Step>, pin: B256, gas: u64) -> Result<Vec<StepResult>, RpcError> {

@@ -10,7 +10,10 @@ use serde_json::{Value, json};
 use super::*;
 use crate::slot_state::unexecuted::SlotView;
 
-/// An endpoint at which the first three operations of a sequence succeed.
+/// The call data of a purchase. Any other operation is a sale.
+const PURCHASE: &[u8] = b"buy";
+
+/// An endpoint whose pool takes three sales, and one more for each purchase.
 #[derive(Debug)]
 struct ShallowPool;
 
@@ -18,10 +21,20 @@ impl MockTransport for ShallowPool {
     fn answer<'a>(&'a self, _: &'a Url, body: String) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         let answer = |request: &Value| {
             let data: Bytes = serde_json::from_value(request["params"][0]["data"].clone()).unwrap_or_default();
-            let at = |index| if index < 3 { StepResult::Succeeds as u8 } else { StepResult::Reverts as u8 };
+            let mut room = 3;
+            let execute = |step: &CallSequence::Step| {
+                if step.callData == PURCHASE {
+                    room += 1;
+                } else if room > 0 {
+                    room -= 1;
+                } else {
+                    return StepResult::Reverts as u8;
+                }
+                StepResult::Succeeds as u8
+            };
             let result = match CallSequence::runCall::abi_decode(&data) {
                 Ok(call) => json!(Bytes::from(CallSequence::runCall::abi_encode_returns(
-                    &(0..call.steps.len()).map(at).collect()
+                    &call.steps.iter().map(execute).collect()
                 ))),
                 Err(_) if request["method"] == "eth_chainId" => json!("0x1"),
                 Err(_) => json!(B256::ZERO),
@@ -40,6 +53,16 @@ async fn in_shallow_pool(rank: usize, in_flight: &[Task], seen: &[Task]) -> Vec<
 }
 
 async fn in_shallow_pool_after(earlier: SlotView, rank: usize, in_flight: &[Task], seen: &[Task]) -> Vec<Vec<u64>> {
+    proposal_of([1, 2, 3, 4, 5].map(task), earlier, rank, in_flight, seen).await
+}
+
+async fn proposal_of(
+    due: [Task; 5],
+    earlier: SlotView,
+    rank: usize,
+    in_flight: &[Task],
+    seen: &[Task],
+) -> Vec<Vec<u64>> {
     let mut config = ChainConfig::new(vec!["http://127.0.0.1:1".into()]);
     config.evm.calls = CallsAt::Node;
     config.timeout_ms = ditto_testing::PATIENCE_MS;
@@ -53,8 +76,8 @@ async fn in_shallow_pool_after(earlier: SlotView, rank: usize, in_flight: &[Task
     for task in in_flight {
         bench.propose.in_flight.unexecuted.approved(task, &earlier);
     }
-    for workflow in 1..=5 {
-        bench.find(task(workflow)).await;
+    for task in due {
+        bench.find(task).await;
     }
     bench.at(1_400_000).await;
     // It arrives during the simulation.
@@ -96,6 +119,23 @@ async fn an_overdue_operation_keeps_its_place_when_it_is_proposed_again() {
     let overdue = || SlotView { expected_by: 0, ..SlotContext::bare(SLOT - 1).view() };
     assert_eq!(in_shallow_pool_after(overdue(), 0, &[task(3), task(4), task(5)], &[]).await, [[3, 4, 5]]);
     assert_eq!(in_shallow_pool_after(overdue(), 0, &[task(5), task(9)], &[]).await, [[1, 5]]);
+}
+
+#[tokio::test]
+async fn a_sale_relies_on_no_cheaper_purchase_even_beside_a_higher_tip() {
+    let sale = |workflow, tip| {
+        let mut task = task(workflow);
+        task.op.max_priority_fee = tip;
+        task
+    };
+    let purchase = |workflow, tip| {
+        let mut task = sale(workflow, tip);
+        task.op.call_data = PURCHASE.into();
+        task
+    };
+    let in_flight = [purchase(6, 0), purchase(7, 0), sale(8, 40), sale(9, 40), sale(10, 40)];
+    let due = [purchase(1, 100), sale(2, 40), sale(3, 40), sale(4, 40), sale(5, 40)];
+    assert_eq!(proposal_of(due, SlotContext::bare(SLOT - 1).view(), 0, &in_flight, &[]).await, [[1], [2]]);
 }
 
 #[tokio::test]
