@@ -234,9 +234,9 @@ groups:
   - name: ditto-pipeline
     rules:
       # Slots that were not planned because a pin, a set, an endpoint or time was missing, and slots that did not begin
-      # here at all: after a suspension, the machine counts all of them at once.
+      # here at all: after a suspension, the machine counts all of them at once. Ethereum misses about one block in 200.
       - alert: DittoSlotsMissed
-        expr: sum by (job, instance) (increase(ditto_operator_slots_missed_total[10m])) > 2
+        expr: sum by (job, instance) (increase(ditto_operator_slots_missed_total[10m])) > 4
         labels: *warning
         annotations:
           summary: "{{ $labels.instance }} missed {{ printf \"%.0f\" $value }} slots in 10 minutes"
@@ -246,8 +246,8 @@ groups:
           action: |
             The panel "Slots by outcome" on the operator's dashboard shows the cause:
 
-            - `no_pin`: the slot had no reference block. The chain head is stale (DittoChainHeadStale), the chain missed two
-              consecutive blocks, or `pin_lag_seconds` is too short. That key must be equal on all operators.
+            - `no_pin`: the slot had no reference block. The chain head is stale (DittoChainHeadStale), the chain missed
+              a block, or `pin_lag_seconds` is too short. That key must be equal on all operators.
             - `rpc`: see DittoNodeFailing.
             - `no_set`: the operator set cannot be read. See `operator_set` under DittoNotReady.
             - Drops in the stage `plan`: check the JSON-RPC latency. Such drops are normal during the first start.

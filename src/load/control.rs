@@ -46,7 +46,9 @@ pub fn count_deferred(count: usize) {
 /// Why an occurrence does not begin in its slot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Deferral {
+    /// Its checks have not ended in time, or must be repeated.
     NoTime,
+    /// The chain has no room for its operation.
     NoRoom,
 }
 

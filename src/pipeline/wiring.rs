@@ -224,7 +224,6 @@ impl Wiring {
                 own_key: self.consensus.public(),
                 journal: self.journal.clone(),
                 stats: stats.clone(),
-                assumed_empty: Default::default(),
             },
             budget: self.budget.clone(),
             simulate,

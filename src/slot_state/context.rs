@@ -84,8 +84,6 @@ pub struct SlotContext {
     pub votes_until: Deadline,
     /// In a slot that was planned before it began: until then, its work counts as early.
     pub early_until: Option<Instant>,
-    /// Whether a late block could still replace the target chain's pin as the last one before the pin time.
-    pub is_pin_assumed: bool,
     /// Holds results back until the slot has begun.
     pub gate: Arc<Gate>,
     /// What the operator has derived from the chain that ends in its pin. Set when its plan begins.
@@ -174,7 +172,6 @@ impl SlotContext {
             expected_by: u64::MAX,
             votes_until: Deadline::none(),
             early_until: None,
-            is_pin_assumed: false,
             gate: Arc::default(),
             bytes: OnceLock::new(),
             derived: DerivedCell::default(),

@@ -128,14 +128,10 @@ impl Reruns {
 
     /// The target chain's pin; `None` if the rules do not allow the one that was signed.
     async fn target_pin(&self, batch: &Certified, block: &Head) -> anyhow::Result<Option<Head>> {
-        let slot = batch.slot;
-        let tip = self.pin_of(block);
-        let latest = self.pin_in(slot, tip).await?.number;
-        // If its block is late, a slot keeps the previous pin.
-        let allowed = self.pin_in(slot.saturating_sub(1), tip).await.map_or(0, |pin| pin.number)..=latest;
-        let Some(number) = ditto_protocol::pinned_number(batch.pins).filter(|signed| allowed.contains(signed)) else {
+        let number = self.pin_in(batch.slot, self.pin_of(block)).await?.number;
+        if ditto_protocol::pinned_number(batch.pins) != Some(number) {
             return Ok(None);
-        };
+        }
         Ok(Some(read_head(self.target.rpc(), Request::block(number)).await?))
     }
 

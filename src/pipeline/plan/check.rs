@@ -133,9 +133,6 @@ impl Plan {
         // The wait is limited, because the check that holds the lock is not polled while its part fetches code.
         let turn = || tokio::time::timeout(self.part_of_slot(CHECKS_PERCENT), queue.heavy_check.lock());
         let _turn = if check.is_heavy { Some(turn().await) } else { None };
-        if context.is_pin_assumed && check.workflow.chains().next().is_some() {
-            return (check.occurrence, Err(Ending::Result(LocalResult::Trouble(Trouble::Trigger))));
-        }
         let result = match self.occurrences.decide(&check, context).await {
             Ok(due) if due.in_flight => Err(Ending::InFlight),
             Ok(due) if origin == Origin::Proposed => Ok(due),

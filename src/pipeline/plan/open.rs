@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use ditto_chain::bindings::attestation_center::AttestationCenter;
@@ -122,8 +121,6 @@ pub struct Opener {
     pub journal: Journal,
     /// Statistics of recent slots.
     pub stats: Arc<SlotStats>,
-    /// The last slot whose block on the target chain did not come in time.
-    pub(crate) assumed_empty: AtomicU64,
 }
 
 impl Opener {
@@ -260,7 +257,6 @@ impl Opener {
             expected_by: delay.expected_by(&self.network, slot),
             votes_until: Deadline::after(self.clock.until(slot, validity)),
             early_until: None,
-            is_pin_assumed: slot != 0 && self.assumed_empty.load(Ordering::Relaxed) == slot,
             gate: Arc::default(),
             bytes: Default::default(),
             derived: Default::default(),

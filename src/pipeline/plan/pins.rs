@@ -4,13 +4,11 @@
 //! read, and then leaves it out; only the workflows that read it wait.
 //!
 //! The contract checks the target chain's pin, so that pin needs no later block: if it is replaced, its batches fail.
-//! If its block does not come, the slot keeps the previous pin, so that schedules run on time. The block may only be
-//! late, so event and condition triggers wait for a later slot.
+//! If its block does not come, it may only be late, and hold an edit of a workflow. So the slot waits for a later one.
 
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use ditto_chain::{Head, Heads, Rpc, head_arrival, unconfirmed_pin};
+use ditto_chain::{Head, Heads, Rpc, unconfirmed_pin};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::{knows_rules, reads_chain};
 use ditto_protocol::proposal::Pin;
@@ -31,10 +29,6 @@ const OTHER_CHAIN_PERMILLE: u64 = 250;
 const SLOW_CHAIN_PERMILLE: u64 = 750;
 /// After this part of a slot without its pin, in thousandths, the next endpoint is asked.
 const FAIL_OVER_PERMILLE: u64 = 500;
-/// After this part, the chain is assumed to have missed its block. Ethereum's payloads may take half a slot (EIP-7732).
-const MISSED_PERMILLE: u64 = 600;
-/// This much of a slot must also have passed since the last block arrived.
-const OVERDUE_PERMILLE: u64 = 1_150;
 /// The round trips that are allowed for one request.
 const REQUEST_ROUND_TRIPS: u32 = 2;
 /// Interval for polling whether the announcement has been read. Polling makes no request.
@@ -153,46 +147,19 @@ impl Opener {
         self.network.pin_times(chain, self.configs[&chain].pin_lag_seconds).at(slot)
     }
 
-    /// Waits for the target chain's pin. Meanwhile it may switch to another endpoint, or assume that the block was missed.
+    /// Waits for the target chain's pin. Meanwhile it may switch to another endpoint.
     async fn target_pin(&self, heads: &Heads, slot: Slot) -> Option<Head> {
         let chain = self.network.target_chain;
         let at = self.pin_time(chain, slot);
         // Before its slot there is time to wait for a successor.
         let may_be_head = self.clock.until(slot, 0).is_zero();
-        let pin = async |at| if may_be_head { unconfirmed_pin(heads, at).await } else { heads.pin(at).await };
-        let until = |permille| self.clock.until(slot, self.network.slot_seconds * permille);
-        if let Ok(pin) = tokio::time::timeout(until(FAIL_OVER_PERMILLE), pin(at)).await {
+        let pin = async || if may_be_head { unconfirmed_pin(heads, at).await } else { heads.pin(at).await };
+        let fail_over = self.clock.until(slot, self.network.slot_seconds * FAIL_OVER_PERMILLE);
+        if let Ok(pin) = tokio::time::timeout(fail_over, pin()).await {
             return pin;
         }
         fail_over_if_behind(self.chains[&chain].rpc(), heads, at);
-        let missed = async {
-            tokio::time::sleep(until(MISSED_PERMILLE)).await;
-            let before = self.pin_time(chain, slot.saturating_sub(1));
-            // An older pin could hide the result of the previous attempt.
-            let is_recent =
-                self.network.schedule().start_seconds(slot).saturating_sub(before) < self.network.longest_pin_lag();
-            if may_be_head && is_recent && heads.latest().is_some_and(|head| head.timestamp == before) {
-                self.wait_until_overdue(heads).await;
-                tracing::info!(slot, "the slot's block has not come; keeping the previous pin");
-                self.assumed_empty.store(slot, Ordering::Relaxed);
-                return pin(before).await;
-            }
-            std::future::pending().await
-        };
-        tokio::select! {
-            biased;
-            pin = pin(at) => pin,
-            pin = missed => pin,
-        }
-    }
-
-    /// Waits until more than a slot has passed since the last block arrived, because an endpoint that delivers every block
-    /// late has not missed one.
-    async fn wait_until_overdue(&self, heads: &Heads) {
-        let Some(arrival) = head_arrival(heads) else { return };
-        let overdue = Duration::from_millis(self.network.slot_seconds * OVERDUE_PERMILLE);
-        let polling = REQUEST_ROUND_TRIPS * self.round_trip(self.network.target_chain);
-        tokio::time::sleep_until((arrival + overdue + polling).into()).await;
+        pin().await
     }
 }
 

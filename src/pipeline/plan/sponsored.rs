@@ -72,7 +72,7 @@ impl Plan {
         };
         let task =
             Task { occurrence: due.occurrence, op, terms, evidence: Vec::new(), inputs: Vec::new(), run: B256::ZERO };
-        // No dry run has that much gas, which would look like the endpoint's fault.
+        // The paymaster asks for more gas than a transaction has, so the evaluator would refuse every run.
         if gas_excess(&self.network.at(context.slot), std::slice::from_ref(&task)).is_some() {
             context.sponsors.refused(workflow.id, context.slot, false);
             return Ok(false);

@@ -80,9 +80,7 @@ impl World {
         let Some(pin) = batch.and_then(|batch| batch.pins.iter().find(|pin| pin.chain_id == TARGET)) else {
             return batch.is_none();
         };
-        // The model judges a slot that kept the previous pin at the right one.
-        let is_at = |slot| pin.hash == chain.pin(slot).hash;
-        is_at(executed.slot) || (chain.may_keep_pin() && is_at(executed.slot - 1))
+        pin.hash == chain.pin(executed.slot).hash
     }
 
     /// The number of a skipped item, or of a skipped event, whose key is its chain, block and index.

@@ -31,12 +31,7 @@ impl World {
         let is_conditional = spec.version.condition.is_some_and(|of| of.chain == spec.chain);
         let least = spec.version.condition.map_or(LEAST, |condition| condition.at_least);
         let holds = |chain: &mut Chain| {
-            // A script also runs at the previous pin if the slot's block is late.
-            let earlier = (!is_conditional && chain.may_keep_pin()).then(|| chain.pins(slot - 1));
-            chain
-                .pins(slot)
-                .chain(earlier.into_iter().flatten())
-                .any(|pin| Chain::balance(pin, PAYEE) == balance && pin.state.gauge >= least)
+            chain.pins(slot).any(|pin| Chain::balance(pin, PAYEE) == balance && pin.state.gauge >= least)
         };
         if (is_conditional || spec.script == Script::ReadsGauge) && !self.chain_of(spec.chain).is_none_or(holds) {
             self.checker.violation(format!("(2) {node} ran workflow {id}, whose condition does not hold"));

@@ -131,7 +131,6 @@ fn context(slot: Slot, signers: &[PrivateKeySigner]) -> Arc<SlotContext> {
         expected_by: u64::MAX,
         votes_until: later(),
         early_until: None,
-        is_pin_assumed: false,
         gate: Arc::default(),
         nonces: Default::default(),
         hints: Arc::default(),

@@ -309,12 +309,6 @@ impl Chain {
         self.terms.network.schedule().start_seconds(slot).saturating_sub(self.terms.pin_lag)
     }
 
-    /// Whether a slot keeps the previous pin if its block is late. With a longer lag, that pin would be too old.
-    #[must_use]
-    pub fn may_keep_pin(&self) -> bool {
-        self.terms.pin_lag + self.terms.network.slot_seconds < self.terms.network.longest_pin_lag()
-    }
-
     /// A slot's pin on every fork so far. Blocks with the same number have the same time.
     pub fn pins(&self, slot: u64) -> impl Iterator<Item = &Block> {
         let pin = self.pin(slot);
