@@ -5,19 +5,18 @@
 use std::sync::Arc;
 
 use alloy::primitives::utils::{format_ether, format_units};
-use alloy::primitives::{Address, B256, Bytes, U64, U256};
+use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::{Revert, SolCall, SolError, SolInterface};
 use anstream::println;
 use anyhow::{Context, bail};
 use clap::Args;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_chain::{EthCall, Header, LATEST, Rpc, RpcError, at};
 use ditto_executor::contracts::DittoEntryPoint::DittoEntryPointErrors;
 use ditto_stake::bindings::challenges::ChallengeManager::ChallengeManagerErrors;
 use ditto_stake::bindings::treasury::Rewards::RewardsErrors;
 use ditto_stake::explain_revert;
 use ditto_tx::Signer;
-use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::config::OperatorConfig;
@@ -82,17 +81,7 @@ pub(crate) struct ContractView {
     pub address: Address,
     /// Its name.
     name: &'static str,
-    block: Block,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Block {
-    hash: B256,
-    #[serde(default)]
-    timestamp: U64,
-    #[serde(default)]
-    base_fee_per_gas: U256,
+    block: Header,
 }
 
 impl ContractView {
@@ -104,7 +93,7 @@ impl ContractView {
         // On the wrong chain, the transaction would be useless but still cost money.
         rpc.check_chain_ids().await?;
         let view = Self::obls(rpc, obls).await?;
-        let code: Bytes = view.rpc.ask_for(Request::new("eth_getCode", &json!([obls, at(view.block.hash)]))).await?;
+        let code: Bytes = view.rpc.code(obls, at(view.block.hash)).await?;
         if code.is_empty() {
             bail!("there is no contract at {obls} on chain {target}: correct `chains.{target}.contracts.obls`");
         }
@@ -118,7 +107,7 @@ impl ContractView {
 
     /// A view of any contract at the chain's latest block.
     pub async fn latest(rpc: Arc<Rpc>, address: Address, name: &'static str) -> anyhow::Result<Self> {
-        let block: Block = rpc.ask_for(Request::latest_block()).await?;
+        let block = rpc.header(LATEST).await?;
         Ok(Self { rpc, address, name, block })
     }
 
@@ -129,7 +118,7 @@ impl ContractView {
 
     /// The Unix time of the view's block.
     pub fn time(&self) -> u64 {
-        self.block.timestamp.to()
+        self.block.timestamp
     }
 
     /// Calls the contract.
@@ -140,12 +129,12 @@ impl ContractView {
 
     /// Estimates costs for this address, at the current gas price.
     pub async fn payer(&self, address: Address) -> Payer {
-        Payer::new(self.rpc.clone(), address, self.block.base_fee_per_gas.saturating_to()).await
+        Payer::new(self.rpc.clone(), address, self.block.base_fee()).await
     }
 
     /// A sender with this key, at the current gas price.
     pub async fn sender(&self, key: Signer) -> anyhow::Result<Sender> {
-        Sender::with_signer(self.rpc.clone(), key, self.block.base_fee_per_gas.saturating_to()).await
+        Sender::with_signer(self.rpc.clone(), key, self.block.base_fee()).await
     }
 
     /// A controller's registration at OBLS; `None` when it is not registered.
@@ -193,14 +182,11 @@ pub(crate) async fn carry_out_claim(
     let ContractView { rpc, address, name: contract, block } = view;
     let Call { what, name, data, next } = call;
     let intent = Intent { what: what.to_owned(), to: *address, value: U256::ZERO, data: data.into() };
-    let params = json!([{ "from": caller.address, "to": intent.to, "data": intent.data }]);
-    let estimate = rpc
-        .ask_for::<U256>(Request::new("eth_estimateGas", &params))
-        .await
-        .map_err(|error| refused(error, contract))?;
+    let call = EthCall::new(intent.to, intent.data.clone()).sent_by(caller.address);
+    let estimate = rpc.estimate_gas(&call, None).await.map_err(|error| refused(error, contract))?;
     // Unused gas is not paid, and the execution may need more by the time it is mined.
-    let gas = estimate.saturating_to::<u64>().saturating_add(estimate.saturating_to::<u64>() / 5);
-    let base_fee = block.base_fee_per_gas.saturating_to::<u128>();
+    let gas = estimate.saturating_add(estimate / 5);
+    let base_fee = block.base_fee();
     // Without a key, the sender is only used for its fee estimate; a Safe chooses its own fees.
     let sender = match &caller.key {
         Some(key) => Some(view.sender(key.clone()).await?.for_command()),
@@ -219,7 +205,7 @@ pub(crate) async fn carry_out_claim(
         }
         eprintln!("warning: {loss}");
     }
-    let balance: U256 = rpc.ask_for(Request::new("eth_getBalance", &json!([caller.address, "latest"]))).await?;
+    let balance: U256 = rpc.balance(caller.address, LATEST).await?;
     let mut report = json!({
         "chain": rpc.chain(), "call": name, "from": caller.address, "to": intent.to, "value": "0", "data": intent.data,
         "gas": gas, "max_fee_per_gas_wei": price.to_string(), "max_cost_wei": cost.to_string(),

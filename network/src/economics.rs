@@ -27,7 +27,7 @@ fn describe(planner: &mut Planner, spec: &Spec, load: Load) -> Result<(Vec<Strin
     let spec = &*spec.on(planner.target_chain());
     let chain = spec.network.target_chain;
     let network = announcement::render(spec)?.1.network;
-    let base_fee = planner.head(chain)?.base_fee_per_gas;
+    let base_fee = planner.head(chain)?.base_fee();
     let terms = network.at(u64::MAX).terms();
     let members = operators::set_in_force(planner, spec.layout().contract(Kind::Obls))?.len();
     let (members, assumed) = if members == 0 { (OPERATORS, "an assumed") } else { (members, "a") };

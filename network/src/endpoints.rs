@@ -2,10 +2,7 @@
 
 use std::sync::Arc;
 
-use alloy::primitives::{B256, U64};
-use ditto_chain::{ChainConfig, Request, Rpc, RpcError, RpcUrl};
-use serde::Deserialize;
-use serde_json::json;
+use ditto_chain::{ChainConfig, Rpc, RpcError, RpcUrl};
 
 use crate::error::{Error, Result};
 
@@ -43,9 +40,9 @@ async fn connect(flag: &str, url: &RpcUrl) -> Result<Arc<Rpc>> {
     let config = ChainConfig { timeout_ms: TIMEOUT_MS, ..ChainConfig::new(vec![url.clone()]) };
     let client = |chain| Rpc::new(chain, &config).map_err(|_| Error::invalid(flag, "write an http or https URL"));
     // A client for chain 0 accepts any chain.
-    let chain = client(0)?.ask_for::<U64>(Request::new("eth_chainId", &json!([]))).await;
+    let chain = client(0)?.chain_id().await;
     let chain = chain.map_err(|error| Error::invalid(flag, without_chain(error)))?;
-    client(chain.to()).map(Arc::new)
+    client(chain).map(Arc::new)
 }
 
 /// Explains the failure of an endpoint whose chain is not known yet.
@@ -55,26 +52,5 @@ fn without_chain(error: RpcError) -> String {
         RpcError::Transport { urls, cause, .. } => format!("no endpoint answered (tried {urls}): {cause}"),
         RpcError::Shape { cause, .. } => format!("the endpoint gave an unexpected answer: {cause}"),
         _ => "the endpoint did not return its chain id".to_owned(),
-    }
-}
-
-/// The fields of a block header that are used.
-#[derive(Clone, Copy, Debug, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct Header {
-    pub hash: B256,
-    #[serde(with = "alloy::serde::quantity")]
-    pub number: u64,
-    #[serde(with = "alloy::serde::quantity")]
-    pub timestamp: u64,
-    #[serde(default, with = "alloy::serde::quantity")]
-    pub base_fee_per_gas: u128,
-    /// Since Amsterdam (EIP-7928).
-    pub block_access_list_hash: Option<B256>,
-}
-
-impl Header {
-    pub async fn latest(rpc: &Rpc) -> Result<Self> {
-        Ok(rpc.ask_for(Request::new("eth_getBlockByNumber", &json!(["latest", false]))).await?)
     }
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, TxKind, U64, U256};
-use ditto_chain::{Request, Rpc, RpcError, StoragePrice};
+use ditto_chain::{Header, LATEST, Request, Rpc, RpcError, StoragePrice};
 use ditto_tx::sender::TRANSACTION_GAS;
 use revm::bytecode::Bytecode;
 use revm::context::result::{EVMError, ExecutionResult};
@@ -14,10 +14,8 @@ use revm::primitives::hardfork::SpecId;
 use revm::state::{AccountInfo, EvmState};
 use revm::{Database, DatabaseCommit, DatabaseRef, ExecuteEvm, MainBuilder};
 use serde::de::DeserializeOwned;
-use serde_json::json;
 use tokio::runtime::Handle;
 
-use crate::endpoints::Header;
 use crate::error::{Error, Result};
 
 /// Ethereum's block time. Only contracts there count delays in blocks.
@@ -47,8 +45,12 @@ impl Remote {
         Handle::current().block_on(self.rpc.storage_price(self.head.hash)).unwrap_or(StoragePrice::CHEAP)
     }
 
-    pub fn account_field<T: DeserializeOwned>(&self, method: &'static str, address: Address) -> Result<T, RpcError> {
-        self.request(Request::new(method, &json!([address, U64::from(self.head.number)])))
+    pub fn balance(&self, account: Address) -> Result<U256, RpcError> {
+        self.request(Request::balance(account, self.head.number.into()))
+    }
+
+    pub fn code(&self, account: Address) -> Result<Bytes, RpcError> {
+        self.request(Request::code(account, self.head.number.into()))
     }
 }
 
@@ -56,12 +58,12 @@ impl DatabaseRef for Remote {
     type Error = Error;
 
     fn basic_ref(&self, address: Address) -> Result<Option<AccountInfo>> {
-        let code: Bytes = self.account_field("eth_getCode", address)?;
+        let code = self.code(address)?;
         let code = if address == ARB_SYS && !code.is_empty() { BLOCK_NUMBER.into() } else { code };
         let code = Bytecode::new_raw_checked(code)
             .map_err(|error| Error::Simulation(format!("the code of {address}: {error}")))?;
-        let nonce: U64 = self.account_field("eth_getTransactionCount", address)?;
-        let balance = self.account_field("eth_getBalance", address)?;
+        let nonce: U64 = self.request(Request::nonce(address, self.head.number.into()))?;
+        let balance = self.balance(address)?;
         Ok(Some(AccountInfo::new(balance, nonce.to(), code.hash_slow(), code)))
     }
 
@@ -70,8 +72,7 @@ impl DatabaseRef for Remote {
     }
 
     fn storage_ref(&self, address: Address, slot: U256) -> Result<U256> {
-        let params = json!([address, B256::from(slot), U64::from(self.head.number)]);
-        Ok(self.request(Request::new("eth_getStorageAt", &params))?)
+        Ok(self.request(Request::storage(address, slot, self.head.number.into()))?)
     }
 
     fn block_hash_ref(&self, number: u64) -> Result<B256> {
@@ -110,7 +111,7 @@ pub struct Fork {
 impl Fork {
     /// Forks at the latest block.
     pub fn new(rpc: Arc<Rpc>) -> Result<Self> {
-        let head = Handle::current().block_on(Header::latest(&rpc))?;
+        let head = Handle::current().block_on(rpc.header(LATEST))?;
         Ok(Self { db: CacheDB::new(Remote { rpc, head }), modified: false })
     }
 

@@ -93,7 +93,7 @@ impl FirstNodes {
         }
         let aggregator_wei = if is_local { LOCAL_AGGREGATOR_WEI } else { DEFAULT_WEI };
         let remote = planner.fork(obls.chain)?.remote();
-        let balance = |account| remote.account_field::<U256>("eth_getBalance", account);
+        let balance = |account| remote.balance(account);
         let funds = balance(founder)?;
         let wanted = |default: u64| gas_money.unwrap_or(U256::from(default));
         let aggregator_lacks = wanted(aggregator_wei).saturating_sub(balance(self.submitter)?);

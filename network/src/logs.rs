@@ -4,11 +4,10 @@ use std::time::{Duration, Instant};
 
 use alloy::eips::BlockNumHash;
 use alloy::sol_types::SolEvent;
-use ditto_chain::{LogFilter, Pager, Request};
+use ditto_chain::{Header, LogFilter, Pager, Request};
 use tokio::runtime::Handle;
 
 use crate::contracts::Contract;
-use crate::endpoints::Header;
 use crate::error::Result;
 use crate::planner::{Planner, bisect};
 

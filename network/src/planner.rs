@@ -4,8 +4,9 @@
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
-use alloy::primitives::{Address, Bytes, U256, keccak256};
+use alloy::primitives::{Address, U256, keccak256};
 use alloy::sol_types::SolCall;
+use ditto_chain::Header;
 use ditto_core::onchain_config::check_contracts;
 use ditto_tx::sender::Payer;
 use revm::context::result::ExecutionResult;
@@ -15,7 +16,7 @@ use crate::bindings::AvsGovernance::announcedFromCall;
 use crate::bindings::Ownable;
 use crate::contracts::Contract;
 use crate::decode;
-use crate::endpoints::{Endpoints, Header};
+use crate::endpoints::Endpoints;
 use crate::error::{Error, Result, require};
 use crate::fork::{Fork, Message, Outcome};
 use crate::plan::{Loss, Plan, Step};
@@ -41,7 +42,7 @@ impl Planner {
         let (value, Self { forks, mut plan, .. }) =
             task.await.map_err(|error| Error::Simulation(error.to_string()))??;
         for (chain, fork) in forks {
-            let base_fee = fork.remote().head.base_fee_per_gas;
+            let base_fee = fork.remote().head.base_fee();
             let tip = Payer::new(fork.remote().rpc.clone(), Address::ZERO, base_fee).await.fees().priority;
             for step in plan.steps.iter_mut().filter(|step| step.chain == chain) {
                 step.cost_wei = U256::from(step.gas) * U256::from(base_fee.saturating_add(tip.into()));
@@ -80,7 +81,7 @@ impl Planner {
     /// Refuses a network whose contracts are too old for this release. One that is not deployed yet gets this release's.
     pub(crate) fn refuse_old_contracts(&mut self, module: Address, center: Address) -> Result<()> {
         let remote = self.fork(self.target_chain())?.remote();
-        if remote.account_field::<Bytes>("eth_getCode", center)?.is_empty() {
+        if remote.code(center)?.is_empty() {
             return Ok(());
         }
         Ok(Handle::current().block_on(check_contracts(&remote.rpc, module, center, remote.head.hash))?)

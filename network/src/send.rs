@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use alloy::eips::BlockId;
 use alloy::primitives::{Address, B256, U256};
 use alloy::signers::local::PrivateKeySigner;
-use ditto_chain::{Request, RpcError};
+use ditto_chain::{LATEST, RpcError};
 use ditto_tx::offered_data_gas;
 use ditto_tx::sender::{Sender, TRANSACTION_GAS};
-use serde_json::json;
 
 use crate::decode;
-use crate::endpoints::{Endpoints, Header};
+use crate::endpoints::Endpoints;
 use crate::error::{Error, Result};
 use crate::plan::Step;
 
@@ -53,7 +53,7 @@ impl Wallet {
     /// A sender with the current gas price.
     async fn sender(&self, chain: u64) -> Result<Sender> {
         let rpc = self.endpoints.for_chain(chain)?;
-        let base_fee = Header::latest(rpc).await?.base_fee_per_gas;
+        let base_fee = rpc.header(LATEST).await?.base_fee();
         let sender = Sender::new(rpc.clone(), self.key.clone(), base_fee).await.map_err(Error::Send)?.for_command();
         Ok(match self.last_blocks.get(&chain) {
             Some(&block) => sender.after_block(block),
@@ -102,9 +102,7 @@ impl Wallet {
 
     async fn has_pending(&self, chain: u64) -> Result<bool> {
         let rpc = self.endpoints.for_chain(chain)?;
-        let count =
-            |block| rpc.ask_for::<U256>(Request::new("eth_getTransactionCount", &json!([self.address(), block])));
-        Ok(count("latest").await? < count("pending").await?)
+        Ok(rpc.nonce(self.address(), LATEST).await? < rpc.nonce(self.address(), BlockId::pending()).await?)
     }
 }
 

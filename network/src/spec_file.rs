@@ -87,7 +87,7 @@ fn submission(builders: &[&str]) -> String {
 /// Whether the target chain's node is one for development.
 pub(crate) fn is_local_node(planner: &mut Planner) -> Result<bool> {
     let remote = planner.fork(planner.target_chain())?.remote();
-    let request = remote.rpc.ask_for::<String>(ditto_chain::Request::new("web3_clientVersion", &serde_json::json!([])));
+    let request = remote.rpc.client_version();
     let client = match tokio::runtime::Handle::current().block_on(request) {
         Ok(client) => client.to_lowercase(),
         // Some providers withhold the client's name. Development nodes never do.
@@ -104,7 +104,7 @@ pub(crate) fn is_local_node(planner: &mut Planner) -> Result<bool> {
 /// Adapts a new file to the target chain's node and its latest block.
 pub(crate) fn adapt_to_node(planner: &mut Planner, text: String) -> Result<String> {
     let has_forked = gas_terms::has_forked(planner)?;
-    let text = with_rates(&text, planner.head(planner.target_chain())?.base_fee_per_gas);
+    let text = with_rates(&text, planner.head(planner.target_chain())?.base_fee());
     without_builders_on_forks(planner, if has_forked { with_gas_terms(&text) } else { text })
 }
 

@@ -6,20 +6,21 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::{Address, B256, U64};
+use alloy::primitives::{Address, B256};
 use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
 use anyhow::{Context, bail, ensure};
 use clap::Args;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
-use ditto_chain::{Batcher, ChainConfig, Heads, LogFilter, LogPager, Request, Rpc, RpcUrl, first_block, read_head};
+use ditto_chain::{
+    Batcher, ChainConfig, Heads, LATEST, LogFilter, LogPager, Request, Rpc, RpcUrl, first_block, read_head,
+};
 use ditto_core::address::parse_address;
 use ditto_core::onchain_config::Announcement;
 use ditto_core::telemetry::{Metrics, Readiness, TelemetryConfig, serve};
 use ditto_core::terminal::with_causes;
 use ditto_core::with_priority;
 use ditto_workflow::slot::Chains;
-use serde::Deserialize;
 use serde_json::json;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
@@ -91,14 +92,10 @@ pub fn verify(options: &VerifyOptions) -> anyhow::Result<bool> {
 
 /// The `BatchCertified` logs of a transaction, all from one contract.
 async fn batches_of(node: &RpcUrl, hash: B256, center: Option<Address>) -> anyhow::Result<Vec<Log>> {
-    #[derive(Deserialize)]
-    struct Receipt {
-        logs: Vec<Log>,
-    }
     let config = ChainConfig::new(vec![node.clone()]);
-    let chain: U64 = Rpc::new(0, &config)?.ask_for(Request::new("eth_chainId", &json!([]))).await?;
-    let rpc = Rpc::new(chain.to(), &config)?;
-    let receipt: Option<Receipt> = rpc.ask_for(Request::new("eth_getTransactionReceipt", &json!([hash]))).await?;
+    let chain = Rpc::new(0, &config)?.chain_id().await?;
+    let rpc = Rpc::new(chain, &config)?;
+    let receipt = rpc.receipt(hash).await?;
     let mut logs = receipt
         .with_context(|| format!("the endpoint does not know transaction {hash}: is it on another chain?"))?
         .logs;
@@ -142,7 +139,7 @@ impl<'a> Session<'a> {
         }
         let rpc = chains[&announcement.chain].rpc().clone();
         let readiness = Readiness::new();
-        let head = read_head(&rpc, Request::latest_block()).await?;
+        let head = read_head(&rpc, Request::header(LATEST)).await?;
         let first = first_block(&rpc, &contracts, config.registry_first_block, (head.number, head.hash).into()).await?;
         let mut heads = Heads::follow(rpc.clone(), PAUSE, CancellationToken::new());
         while heads.latest().is_none() && heads.changed().await {}
@@ -173,7 +170,7 @@ impl<'a> Session<'a> {
             }
             None => None,
         };
-        let end = read_head(&self.rpc, Request::latest_block()).await?.number;
+        let end = read_head(&self.rpc, Request::header(LATEST)).await?.number;
         let directory = self.options.state_dir.as_deref();
         let mut position = follow.then(|| Position::new(directory, self.rpc.chain(), self.center));
         // A saved block beyond the head belongs to a local chain that has since been reset.
@@ -206,7 +203,7 @@ impl<'a> Session<'a> {
 
     /// Checks some blocks from `from` on, and returns the last one; `None` if there is no new block.
     async fn check_page(&mut self, pager: &mut LogPager, from: u64, end: Option<u64>) -> anyhow::Result<Option<u64>> {
-        let head = read_head(&self.rpc, Request::latest_block()).await?;
+        let head = read_head(&self.rpc, Request::header(LATEST)).await?;
         let to = end.unwrap_or(head.number.saturating_sub(CONFIRMATIONS));
         if to < from {
             return Ok(None);

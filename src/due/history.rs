@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, B256, Bytes, U64, U256};
+use alloy::eips::{BlockId, BlockNumHash};
+use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{CursorRecorded, isSpentCall};
-use ditto_chain::{LogEntry, LogFilter, Request};
+use ditto_chain::{LogEntry, LogFilter};
 use ditto_evaluator::{AtSlot, Executed, History, Position, Trailer, Window, Windows, outcome_in};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::Observation;
@@ -38,11 +38,6 @@ pub(super) struct Indexed<'a> {
     pub needs_count: bool,
     origin: Origin,
     old_reads: Option<&'a OldReads>,
-}
-
-#[derive(serde::Deserialize)]
-struct Block {
-    number: U64,
 }
 
 impl Occurrences {
@@ -189,9 +184,8 @@ impl History for Indexed<'_> {
 
     async fn is_final(&self, chain: u64, number: u64) -> bool {
         let Some(node) = self.occurrences.reads.chains().get(&chain) else { return false };
-        let request = Request::new("eth_getBlockByNumber", &serde_json::json!(["finalized", false]));
-        let cause = match node.rpc().ask_for::<Block>(request).await {
-            Ok(block) if block.number >= U64::from(number) => return true,
+        let cause = match node.rpc().header(BlockId::finalized()).await {
+            Ok(block) if block.number >= number => return true,
             Ok(_) => format!("chain {chain} is late"),
             Err(error) => format!("chain {chain} is late: {error}"),
         };

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
-use ditto_chain::{DatedBlock as Block, Request, last_at};
+use ditto_chain::{Header, Request, last_at};
 use ditto_protocol::proposal::Pin;
 use ditto_runtime::store::Writer;
 use ditto_sandbox::{Read, ReadAnswer};
@@ -58,7 +58,7 @@ pub(crate) struct Blocks {
     /// Like `cache`, for the times of slots' pins. They would fill `cache` with entries that are soon useless.
     pins: Cache<(u64, u64), CachedBlock, MAX_PINS>,
     /// The blocks that searches have read, by chain, time and number. They may have been replaced since.
-    seen: Mutex<BTreeMap<(u64, u64, u64), Block>>,
+    seen: Mutex<BTreeMap<(u64, u64, u64), Header>>,
     /// The searches that are queued or running, by time and chain.
     old_searches: Mutex<BTreeMap<(u64, u64), OldSearch>>,
     /// Limits the running searches, for each [`Purpose`].
@@ -186,7 +186,7 @@ impl Blocks {
     async fn approach(&self, pin: Pin, seconds: u64) -> Result<(), Unknown> {
         let rpc = self.reads.chains().get(&pin.chain_id).ok_or(Unknown)?.rpc();
         let read = |number| async move {
-            match rpc.ask_for::<Block>(Request::block(number)).await {
+            match rpc.ask_for::<Header>(Request::block(number)).await {
                 Ok(block) if block.number == number => {
                     self.remember(pin, block);
                     Ok(block)
@@ -259,7 +259,7 @@ impl Blocks {
     }
 
     /// Searches between the nearest blocks that earlier searches have read, and checks the result at the pin.
-    async fn search(&self, pin: Pin, seconds: u64) -> Result<Option<Block>, Unknown> {
+    async fn search(&self, pin: Pin, seconds: u64) -> Result<Option<Header>, Unknown> {
         let top = self.block(pin, pin.number).await?;
         let read = |number| self.read_and_remember(pin, number);
         let (before, after) = self.nearest_seen(pin, seconds);
@@ -278,7 +278,7 @@ impl Blocks {
     }
 
     /// The last remembered block at or before a time, and the first one after it.
-    fn nearest_seen(&self, pin: Pin, seconds: u64) -> (Option<Block>, Option<Block>) {
+    fn nearest_seen(&self, pin: Pin, seconds: u64) -> (Option<Header>, Option<Header>) {
         let seen = self.seen.lock();
         let chain = pin.chain_id;
         let split = (chain, seconds, u64::MAX);
@@ -289,11 +289,11 @@ impl Blocks {
         (before.filter(|block| block.number < end), after)
     }
 
-    async fn read_and_remember(&self, pin: Pin, number: u64) -> Result<Block, Unknown> {
+    async fn read_and_remember(&self, pin: Pin, number: u64) -> Result<Header, Unknown> {
         self.block(pin, number).await.inspect(|block| self.remember(pin, *block))
     }
 
-    fn remember(&self, pin: Pin, block: Block) {
+    fn remember(&self, pin: Pin, block: Header) {
         let mut seen = self.seen.lock();
         if seen.len() >= MAX_SEEN_BLOCKS {
             seen.clear();
@@ -302,7 +302,7 @@ impl Blocks {
     }
 
     /// The block at the remembered position, if it is still the right one.
-    async fn around(&self, pin: Pin, cached: Option<u64>, seconds: u64) -> Result<Option<Block>, Unknown> {
+    async fn around(&self, pin: Pin, cached: Option<u64>, seconds: u64) -> Result<Option<Header>, Unknown> {
         let Some(number) = cached.filter(|number| *number <= pin.number) else { return Ok(None) };
         let later = async {
             // Every block after the pin is later than `seconds`, so the pin itself may be the last block.
@@ -317,10 +317,10 @@ impl Blocks {
         Ok(self.block(pin, number).await?.timestamp)
     }
 
-    async fn block(&self, pin: Pin, number: u64) -> Result<Block, Unknown> {
+    async fn block(&self, pin: Pin, number: u64) -> Result<Header, Unknown> {
         match self.reads.at(pin, Read::Block { number: Some(number) }).await {
             ReadAnswer::Ok(json) => {
-                let block: Block = serde_json::from_str(&json).map_err(|_| Unknown)?;
+                let block: Header = serde_json::from_str(&json).map_err(|_| Unknown)?;
                 if block.number == number { Ok(block) } else { Err(Unknown) }
             }
             ReadAnswer::Reverted(_) | ReadAnswer::Failed => Err(Unknown),

@@ -5,11 +5,10 @@ use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::SolValue;
 use anyhow::bail;
-use ditto_chain::{Rpc, RpcError};
+use ditto_chain::{LATEST, Rpc, RpcError};
 use ditto_executor::contracts::DittoEntryPoint as Dep;
 
 use super::eigenlayer::operatorSaltIsSpentCall;
-use super::l1::Block;
 use super::steps::{Step, step};
 
 /// A Safe's owners may take days to sign. The signature need not expire, because it names this entry point, which
@@ -37,7 +36,7 @@ impl Registration {
     /// # Errors
     /// When the endpoint does not answer.
     pub async fn next(rpc: &Rpc, entry_point: Address, operator: Address) -> anyhow::Result<Self> {
-        let block = Block::latest(rpc).await?.hash;
+        let block = rpc.header(LATEST).await?.hash;
         let directory = rpc.call(entry_point, &Dep::avsDirectoryCall {}, block).await?;
         for salt in (0..MAX_SALTS).map(|number| keccak256((entry_point, number).abi_encode())) {
             let is_spent = match rpc.call(directory, &operatorSaltIsSpentCall { operator, salt }, block).await {

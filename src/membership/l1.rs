@@ -6,13 +6,12 @@ use alloy::primitives::{Address, B256, U256};
 use alloy::sol_types::SolCall;
 use anyhow::Context;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::{ContractsConfig, Request, Rpc, RpcError};
+use ditto_chain::{ContractsConfig, Header, LATEST, Rpc, RpcError};
 use ditto_core::onchain_config::{Addresses, Announcement};
 use ditto_stake::BEACON_ETHER;
 use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::handler::InternalTaskHandler::oblsCall;
 use futures::future::try_join_all;
-use serde::Deserialize;
 
 use super::eigenlayer as eigen;
 use crate::config::OperatorConfig;
@@ -20,23 +19,10 @@ use crate::config::OperatorConfig;
 /// Most sets that are searched for a former member. Few are accepted or settling at any time.
 const RECENT_SETS: usize = 32;
 
-#[derive(Clone, Copy, Deserialize)]
-pub(super) struct Block {
-    pub hash: B256,
-    #[serde(with = "alloy::serde::quantity")]
-    pub number: u64,
-}
-
-impl Block {
-    pub(super) async fn latest(rpc: &Rpc) -> Result<Self, RpcError> {
-        rpc.ask_for(Request::latest_block()).await
-    }
-}
-
 /// The contracts on L1, at one block.
 pub struct L1 {
     pub(crate) rpc: Arc<Rpc>,
-    pub(super) block: Block,
+    pub(super) block: Header,
     pub(crate) governance: Address,
     pub(crate) obls: Address,
     directory: Address,
@@ -104,7 +90,7 @@ impl L1 {
         let rpc = Arc::new(Rpc::new(chain, &endpoints)?);
         rpc.check_chain_ids().await.context("`stake.rpc`")?;
         if config.stake.as_ref().is_none_or(|stake| stake.is_announced) {
-            crate::config::StakeConfig::check_announced(&rpc, governance, Block::latest(&rpc).await?.hash).await?;
+            crate::config::StakeConfig::check_announced(&rpc, governance, rpc.header(LATEST).await?.hash).await?;
         }
         // The announced OBLS belongs to the announced AvsGovernance only.
         let obls = if announced.avs_governance == Some(governance) { announced.l1_obls } else { None };
@@ -117,7 +103,7 @@ impl L1 {
     /// # Errors
     /// When the endpoint does not answer, or the address has another contract.
     pub async fn find(rpc: Arc<Rpc>, governance: Address, announced_obls: Option<Address>) -> anyhow::Result<Self> {
-        let block = Block::latest(&rpc).await?;
+        let block = rpc.header(LATEST).await?;
         let directory = rpc.call(governance, &AvsGovernance::avsDirectoryCall {}, block.hash).await;
         let directory =
             directory.with_context(|| format!("`stake.governance`: cannot read an AvsGovernance at {governance}"))?;
@@ -284,5 +270,5 @@ pub(super) fn target_chain(config: &OperatorConfig) -> anyhow::Result<(Rpc, Cont
 
 pub(crate) async fn announced(config: &OperatorConfig) -> anyhow::Result<Addresses> {
     let (rpc, contracts) = target_chain(config)?;
-    Ok(Announcement::at(&rpc, contracts.attestation_center, Block::latest(&rpc).await?.hash).await?.addresses())
+    Ok(Announcement::at(&rpc, contracts.attestation_center, rpc.header(LATEST).await?.hash).await?.addresses())
 }

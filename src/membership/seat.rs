@@ -1,11 +1,11 @@
 //! Compares the power of an operator's stake with the power that a seat in the operator set needs.
 
 use alloy::primitives::{U256, keccak256};
-use ditto_chain::RpcError;
+use ditto_chain::{LATEST, RpcError};
 use ditto_stake::bindings::governance::AvsGovernance::{powerOfSharesCall, termsCall};
 use ditto_stake::{L1Block, power_for_seat, read_registered, read_registrations};
 
-use super::l1::{Block, Holding, Position, target_chain};
+use super::l1::{Holding, Position, target_chain};
 use crate::config::OperatorConfig;
 
 /// An operator's power and the power needed to enter the target chain's operator set, whose size is limited. It assumes
@@ -56,7 +56,7 @@ impl Position {
         let state = read_registered(&l1.rpc, l1.governance, L1Block::latest(&l1.rpc).await?).await?;
         let key = self.key.as_ref().map_or_default(|member| keccak256(&member.key));
         let (target, contracts) = target_chain(config)?;
-        let block = Block::latest(&target).await?.hash;
+        let block = target.header(LATEST).await?.hash;
         let keys = state.stakes.iter().map(|stake| stake.key).chain([key]).collect();
         let registrations = read_registrations(&target, contracts.obls, keys, block).await?;
         let needed = power_for_seat(&state, &registrations, key);

@@ -6,13 +6,12 @@ use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolCall;
 use anyhow::{Context, bail, ensure};
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::{Request, RpcError};
+use ditto_chain::{EthCall, LATEST, RpcError};
 use ditto_protocol::bls::SecretKey;
 use ditto_stake::NOT_AN_OPERATOR;
 use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::payments::StakerPayments;
 use ditto_tx::sender::Intent;
-use serde_json::json;
 
 use super::l1::{Holding, Position};
 use super::{eigenlayer as eigen, registration};
@@ -168,8 +167,8 @@ impl Position {
         let call = eigen::setOperatorSetSplitCall { operator: self.controller, set: self.l1.set(), split };
         // Skip an unchanged split only if the call would succeed: while another value is pending, EigenLayer refuses it,
         // and the user must see that error.
-        let probe = json!([{ "from": sender, "to": coordinator, "data": Bytes::from(call.abi_encode()) }, "latest"]);
-        if split == current && self.l1.rpc.ask_for::<Bytes>(Request::new("eth_call", &probe)).await.is_ok() {
+        let probe = EthCall::function(coordinator, &call).sent_by(sender);
+        if split == current && self.l1.rpc.execute(&probe, LATEST).await.is_ok() {
             return Ok(Vec::new());
         }
         let hours = self.l1.call(coordinator, eigen::activationDelayCall {}).await?.div_ceil(3_600);

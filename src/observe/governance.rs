@@ -5,8 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Address;
-use alloy::rpc::types::Header;
-use ditto_chain::{ContractsConfig, Request, Rpc};
+use ditto_chain::{ContractsConfig, LATEST, Rpc};
 use ditto_core::onchain_config::{NOTICED_KINDS, Noticed, UsedPowers, noticed, noticed_on_l1, report_with_state};
 use ditto_workflow::governance::Pending;
 use metrics::{describe_gauge, gauge};
@@ -60,7 +59,7 @@ async fn update(
     l1: Option<&(Arc<Rpc>, Address)>,
     state_dir: &Path,
 ) -> anyhow::Result<()> {
-    let head: Header = rpc.ask_for(Request::latest_block()).await?;
+    let head = rpc.header(LATEST).await?;
     let announcement = report_with_state(rpc, contracts.attestation_center, head.hash, state_dir).await?;
     let mut changes = noticed(rpc, &announcement, head.hash).await?;
     // While L1 does not answer, its last changes stay reported.

@@ -44,7 +44,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, U256};
-use ditto_chain::{Heads, Request, Rpc};
+use ditto_chain::{Heads, LATEST, Rpc};
 use ditto_core::telemetry::status::{BalanceStatus, ChainStatus, RoleStatus, SetStatus, Status, TurnStatus};
 use ditto_core::telemetry::{Readiness, StatusFn};
 use ditto_p2p::Network;
@@ -201,9 +201,8 @@ impl StatusSource {
                     () = stop.cancelled() => return,
                     _ = ticks.tick() => {}
                 }
-                let request = Request::new("eth_getBalance", &json!([status.0.signer, "latest"]));
                 // The task that follows the chain reports an outage.
-                if let Ok(wei) = target.ask_for::<U256>(request).await {
+                if let Ok(wei) = target.balance(status.0.signer, LATEST).await {
                     metrics::gauge!("ditto_operator_balance_wei").set(f64::from(wei));
                     *status.0.balance.lock() = Some((wei, Instant::now()));
                 }

@@ -2,20 +2,19 @@
 
 use std::sync::Arc;
 
-use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
+use alloy::primitives::{Address, B256, U256, keccak256};
 use alloy::sol_types::{SolCall, SolStruct, SolValue};
 use anyhow::{Context, ensure};
 use ditto_chain::bindings::attestation_center::AttestationCenter::{
     self as Center, BatchCertified, Certificate, PackedUserOperation, submitCall,
 };
-use ditto_chain::{Head, Request, Rpc, SetReader, decode_submission, is_submission, task_rule};
+use ditto_chain::{Head, Request, Rpc, SetReader, Transaction, decode_submission, is_submission, task_rule};
 use ditto_protocol::bls::{Purpose, Signature, SignatureSum};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::committee::Electorate;
 use ditto_protocol::consent::{Proposal, SigningDomain, UserOpConsent, UserOpRejection, VerdictBatch};
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::task::{Occurrence, Share};
-use serde::Deserialize;
 
 /// Most offsets in a transaction's data that are decoded as a call of `submit`. A contract may relay several.
 const MAX_CALLS: usize = 64;
@@ -48,11 +47,6 @@ pub(super) struct Approved {
     pub op: PackedUserOperation,
 }
 
-#[derive(Deserialize)]
-struct Transaction {
-    input: Bytes,
-}
-
 impl Certificates {
     /// Verifies the certificate of the batch that an event in `block` announces, and returns the batch.
     pub(super) async fn verify(
@@ -61,8 +55,8 @@ impl Certificates {
         transaction: B256,
         block: &Head,
     ) -> anyhow::Result<Certified> {
-        let request = Request::new("eth_getTransactionByHash", &serde_json::json!([transaction]));
-        let Transaction { input } = self.rpc.ask_for(request).await?;
+        let request = Request::transaction(transaction);
+        let Transaction { input, .. } = self.rpc.ask_for(request).await?;
         let set = self.sets.set(event.setId, block.parent).await?;
         let is_signer = |index: &usize| event.signers.get(index / 8).is_some_and(|bits| bits >> (index % 8) & 1 == 1);
         let signers: Vec<usize> = (0..set.members.len()).filter(is_signer).collect();

@@ -7,16 +7,15 @@ mod rerun;
 
 use std::sync::Arc;
 
-use alloy::primitives::{Address, B256, U64};
+use alloy::primitives::{Address, B256};
 use anyhow::Context;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
-use ditto_chain::{Batcher, ContractsConfig, Request, RpcError, SetReader, read_head};
+use ditto_chain::{Batcher, ContractsConfig, LATEST, Request, RpcError, SetReader, read_head};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::slot::Chains;
 use serde::Serialize;
-use serde_json::json;
 
 use self::certificate::Certificates;
 use self::rerun::Reruns;
@@ -95,8 +94,7 @@ impl Verifier {
 
     /// Whether the endpoint refuses a block's state, although it serves the latest one's.
     async fn lacks_state(&self, block: u64) -> bool {
-        let balance = |block| Request::new("eth_getBalance", &json!([Address::ZERO, block]));
-        let requests = [json!(U64::from(block)), json!("latest")].map(balance);
+        let requests = [block.into(), LATEST].map(|block| Request::balance(Address::ZERO, block));
         let answers = self.target.rpc().ask_all(requests.into()).await;
         matches!(answers[..], [Err(RpcError::Node { .. }), Ok(_)])
     }

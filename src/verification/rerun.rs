@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use alloy::primitives::B256;
 use anyhow::{Context, bail, ensure};
-use ditto_chain::{Batcher, ContractsConfig, Head, Request, read_head};
+use ditto_chain::{Batcher, ContractsConfig, Head, LATEST, Request, read_head};
 use ditto_evaluator::{Evaluation, Ran, Refusal, Trailer, read_call_data, without_script};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::consent::SigningDomain;
@@ -149,7 +149,7 @@ impl Reruns {
             pins.push(if chain_id == target {
                 self.pin_of(&head)
             } else {
-                let Head { number, hash, .. } = read_head(node.rpc(), Request::latest_block()).await?;
+                let Head { number, hash, .. } = read_head(node.rpc(), Request::header(LATEST)).await?;
                 self.pin_in(slot, Pin { chain_id, number, hash }).await?
             });
         }

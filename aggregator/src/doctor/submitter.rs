@@ -1,11 +1,10 @@
 //! Checks the submitter's key, its balance, and that it accepts the operations' fees.
 
 use alloy::primitives::{Address, Bytes, U256};
-use ditto_chain::{Head, Request, Rpc, RpcError, at};
+use ditto_chain::{EthCall, Head, Request, Rpc, RpcError, StateOverrides, at};
 use ditto_core::doctor::Findings;
 use ditto_core::exact_ether;
 use ditto_settlement::signer_check;
-use serde_json::json;
 
 use crate::config::AggregatorConfig;
 
@@ -33,7 +32,7 @@ pub async fn balance(findings: &mut Findings, config: &AggregatorConfig, address
     let chain = config.network.target_chain;
     let Some(rpc) = config.chains.get(&chain).and_then(|table| Rpc::new(chain, table).ok()) else { return };
     accepts_ether(findings, &rpc, address, head).await;
-    match rpc.ask_for::<U256>(Request::new("eth_getBalance", &json!([address, at(head.hash)]))).await {
+    match rpc.balance(address, at(head.hash)).await {
         Err(error) => findings.warn(SECTION, "balance", error.to_string(), "Check the node."),
         Ok(wei) => {
             let detail = format!("{address} has {} of chain {chain}'s coin", exact_ether(wei));
@@ -55,14 +54,14 @@ pub async fn balance(findings: &mut Findings, config: &AggregatorConfig, address
 
 /// The EntryPoint pays the fees to the submitter, and a submission reverts if that transfer does.
 async fn accepts_ether(findings: &mut Findings, rpc: &Rpc, address: Address, head: &Head) {
-    let code = rpc.ask_for::<Bytes>(Request::new("eth_getCode", &json!([address, at(head.hash)]))).await;
+    let code = rpc.code(address, at(head.hash)).await;
     if !code.is_ok_and(|code| !code.is_empty()) {
         return;
     }
-    let payer = json!({ Address::ZERO.to_string(): { "balance": "0x1" } });
-    let transfer = json!([{ "from": Address::ZERO, "to": address, "value": "0x1" }, at(head.hash), payer]);
+    let payer = StateOverrides::default().with_balance(Address::ZERO, U256::ONE);
+    let transfer = EthCall::new(address, []).sent_by(Address::ZERO).with_value(U256::ONE);
     let fix = "Remove the EIP-7702 delegation of this key, and use the key for nothing else.";
-    match rpc.ask_for::<Bytes>(Request::new("eth_call", &transfer)).await {
+    match rpc.ask_for::<Bytes>(Request::execute_with(&transfer, at(head.hash), &payer)).await {
         Err(RpcError::Reverted(_)) => {
             findings.fail(
                 SECTION,

@@ -37,7 +37,7 @@ fn here(node: &Node, params: &str) -> f64 {
 
 /// Calls per second at the node.
 async fn there(node: &Node, params: &Value) -> f64 {
-    let request = Request::new("eth_call", params).anchored(Anchor::Hash(node.hash));
+    let request = Request::raw("eth_call", params).anchored(Anchor::Hash(node.hash));
     let (began, mut calls) = (Instant::now(), 0);
     while began.elapsed() < SPAN {
         let answers = node.rpc.ask_all(vec![request.clone(); BATCH]).await;

@@ -173,7 +173,7 @@ pub async fn in_shared_requests<F: Future>(node: &Batcher, future: F) -> F::Outp
 fn request(to: Address, data: &[u8], block: B256, codes: &[(Address, &Bytes)], gas: u64) -> Request {
     let from = if codes.is_empty() { Address::ZERO } else { DRY_RUN_ORIGIN };
     let call = json!({ "from": from, "to": to, "data": alloy::hex::encode_prefixed(data), "gas": U64::from(gas) });
-    let mut params = vec![call, super::at(block)];
+    let mut params = vec![call, json!(super::at(block))];
     if !codes.is_empty() {
         params.push(codes.iter().map(|(address, code)| (address.to_string(), json!({ "code": code }))).collect());
     }

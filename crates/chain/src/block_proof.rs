@@ -158,8 +158,7 @@ impl BlockProofs {
         if prover.is_zero() || prover == OWN_ADDRESS {
             return Ok(Bytes::new());
         }
-        let request =
-            || Request::new("eth_getCode", &json!([prover, at(block.hash)])).anchored(Anchor::Hash(block.hash));
+        let request = || Request::code(prover, at(block.hash)).anchored(Anchor::Hash(block.hash));
         self.senders.lock().get(&prover).cloned().ok_or_else(request)
     }
 

@@ -1,22 +1,9 @@
 //! Finds the last block at a given time.
 
-use alloy::primitives::B256;
-use alloy::serde::quantity;
-use serde::Deserialize;
-
-use crate::{Anchor, Request, Rpc, RpcError};
+use crate::{Anchor, Header, Request, Rpc, RpcError};
 
 /// No node has dropped so recent a block. If one is missing, the request has reached a lagging backend.
 const KEPT_BLOCKS: u64 = 64;
-
-#[derive(Clone, Copy, Debug, Deserialize)]
-pub struct DatedBlock {
-    #[serde(with = "quantity")]
-    pub number: u64,
-    pub hash: B256,
-    #[serde(with = "quantity")]
-    pub timestamp: u64,
-}
 
 /// Searches for the last ancestor of a block at or before `seconds`, or that block itself. Each request is a round
 /// trip, so the search interpolates: a few requests find any block of a chain with an even block time.
@@ -26,13 +13,13 @@ pub struct DatedBlock {
 /// # Errors
 /// Those of `block`.
 pub async fn last_at<E, F>(
-    top: DatedBlock,
-    before: Option<DatedBlock>,
+    top: Header,
+    before: Option<Header>,
     seconds: u64,
     block: impl Fn(u64) -> F,
-) -> Result<Option<DatedBlock>, E>
+) -> Result<Option<Header>, E>
 where
-    F: Future<Output = Result<DatedBlock, E>>,
+    F: Future<Output = Result<Header, E>>,
 {
     let mut early = if top.timestamp > seconds { before.unwrap_or(top) } else { top };
     let mut late = top;
@@ -74,13 +61,13 @@ where
 /// # Errors
 /// When the endpoint does not answer. A block that it has dropped counts as older than any time.
 pub async fn block_at(rpc: &Rpc, head: u64, seconds: u64) -> Result<Option<u64>, RpcError> {
-    let top: DatedBlock = match rpc.ask_for(Request::block(head)).await? {
+    let top: Header = match rpc.ask_for(Request::block(head)).await? {
         Some(top) => top,
         None => rpc.ask_for(Request::block(head).anchored(Anchor::Chain(rpc.log_anchor(head).await?))).await?,
     };
     let read = |number| async move {
-        let dropped = DatedBlock { number, hash: B256::ZERO, timestamp: 0 };
-        match rpc.ask_for::<Option<DatedBlock>>(Request::block(number)).await {
+        let dropped = Header { number, ..Header::default() };
+        match rpc.ask_for::<Option<Header>>(Request::block(number)).await {
             Err(error) if error.is_pruned() => Ok(dropped),
             Ok(None) if head.saturating_sub(number) < KEPT_BLOCKS => {
                 rpc.ask_for(Request::block(number).anchored(Anchor::Chain((head, top.hash).into()))).await
@@ -106,7 +93,7 @@ mod tests {
     fn found(times: &[u64], seconds: u64) -> (Option<u64>, u32) {
         let asked = Cell::new(0);
         let block =
-            |number: u64| DatedBlock { number, hash: B256::ZERO, timestamp: times[usize::try_from(number).unwrap()] };
+            |number: u64| Header { number, hash: B256::ZERO, timestamp: times[usize::try_from(number).unwrap()] };
         let ask = |number| {
             asked.set(asked.get() + 1);
             std::future::ready(Ok::<_, ()>(block(number)))

@@ -292,7 +292,7 @@ impl Endpoint {
 
     /// Sends a batch once.
     async fn attempt(&self, requests: &[&Request], yields: bool) -> Result<Vec<Reply>, Fault> {
-        let chain_id = Request::new("eth_chainId", &serde_json::json!([]));
+        let chain_id = Request::chain_id();
         let mut asked = requests.to_vec();
         let is_on_wrong_chain = self.chain_id_check.wrong_chain().is_some();
         // A request for the chain's id is checked by its caller.
@@ -374,7 +374,7 @@ impl Endpoint {
 
     /// Returns when the endpoint promptly answers a newer request about the same block.
     async fn overtaken(&self, block: B256) {
-        let balance = Request::new("eth_getBalance", &serde_json::json!([PROBE_ADDRESS, at(block)]));
+        let balance = Request::balance(PROBE_ADDRESS, at(block));
         loop {
             tokio::time::sleep(SLOW_AFTER + self.round_trip()).await;
             self.pacer.wait(1).await;
@@ -432,7 +432,7 @@ impl Endpoint {
 
     /// The id of the endpoint's chain.
     pub(super) async fn chain_id(&self) -> Result<u64, Fault> {
-        let request = Request::new("eth_chainId", &serde_json::json!([]));
+        let request = Request::chain_id();
         match self.exchange(&[&request]).await?.pop() {
             Some(Reply::Result(id)) => serde_json::from_str::<U64>(id.get())
                 .map(|id| id.to())

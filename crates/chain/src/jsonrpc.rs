@@ -181,7 +181,7 @@ mod tests {
 
     #[test]
     fn a_body_has_ids_in_order() {
-        let request = Request::new("eth_chainId", &json!([]));
+        let request = Request::chain_id();
         let body: Value = serde_json::from_str(&body(&[&request, &request], 7).unwrap()).unwrap();
         assert_eq!(body[1], json!({ "jsonrpc": "2.0", "id": 8, "method": "eth_chainId", "params": [] }));
     }

@@ -2,10 +2,9 @@
 //!
 //! Code says nothing about storage, which a constructor may have forged.
 
-use alloy::primitives::{Address, B256, Bytes, keccak256};
-use serde_json::json;
+use alloy::primitives::{Address, B256, keccak256};
 
-use crate::{Request, Rpc, RpcError, at};
+use crate::{Rpc, RpcError, at};
 
 const RELEASED_CODE: &str = include_str!("../../../abi/code.txt");
 
@@ -14,8 +13,7 @@ const RELEASED_CODE: &str = include_str!("../../../abi/code.txt");
 /// # Errors
 /// When the endpoint does not answer.
 pub async fn released(rpc: &Rpc, name: &str, address: Address, block: B256) -> Result<Option<Vec<B256>>, RpcError> {
-    let code: Bytes = rpc.ask_for(Request::new("eth_getCode", &json!([address, at(block)]))).await?;
-    Ok(immutables(name, &code))
+    Ok(immutables(name, &rpc.code(address, at(block)).await?))
 }
 
 fn immutables(name: &str, code: &[u8]) -> Option<Vec<B256>> {

@@ -11,6 +11,7 @@
 // WebAssembly leaves out the callers of many items. The native build reports those that nothing uses.
 #![cfg_attr(target_family = "wasm", allow(unused))]
 
+mod answers;
 mod ask;
 pub mod bindings;
 mod block_space;
@@ -18,6 +19,7 @@ mod block_time;
 mod config;
 mod crowding;
 mod deployment;
+mod eth_call;
 mod head;
 mod hosted;
 mod intent;
@@ -26,6 +28,7 @@ mod known_code;
 mod log_probe;
 mod log_search;
 mod logs;
+mod methods;
 mod node_error;
 mod old_state;
 mod outcomes;
@@ -41,22 +44,25 @@ mod url;
 
 pub use ditto_protocol::contracts::ContractsConfig;
 
+pub use answers::{Header, Receipt, Simulated, Transaction};
 pub use block_space::{BlockSpace, BlockUsage};
-pub use block_time::{DatedBlock, block_at, last_at};
+pub use block_time::{block_at, last_at};
 pub use config::{CallsAt, ChainConfig, EvmConfig, RpcConfigError, RpcLimits};
 pub use crowding::{CROWDED_PERCENT, is_crowded};
 pub use deployment::first_block;
+pub use eth_call::{BlockOverrides, EthCall, Simulation, StateOverrides};
 pub use head::Head;
 pub use hosted::{Host, hosted};
 pub use intent::Intent;
 pub use known_code::released;
 pub use log_probe::omits_logs;
 pub use logs::{LogEntry, LogFilter};
+pub use methods::{LATEST, at};
 pub use old_state::call_at;
 pub use outcomes::{OperationFailure, OperationOutcome, OutcomeDecoder, Rejection};
 pub use pager::{Page, Pager, page_blocks};
 pub use refusals::{refusal_in_words, refusal_of_module};
-pub use request::{Anchor, Answer, CALL_GAS, DRY_RUN_ORIGIN, Request, RpcError, at};
+pub use request::{Anchor, Answer, CALL_GAS, DRY_RUN_ORIGIN, Request, RpcError};
 pub use spent_words::{MAX_SPENT_WORDS, complete_spent_words, spent_words_call};
 pub use storage_price::StoragePrice;
 pub use submission::{decode_submission, is_submission};

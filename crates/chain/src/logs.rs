@@ -9,6 +9,8 @@
 #[cfg(not(target_family = "wasm"))]
 pub(super) mod cache;
 
+use std::ops::RangeInclusive;
+
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bloom, BloomInput, Bytes};
 use alloy::rpc::types::Log;
@@ -16,7 +18,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Anchor, Request, RpcError};
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct LogFilter {
     /// Emitted by any of these contracts; by any contract when empty.
     pub address: Vec<Address>,
@@ -67,7 +69,37 @@ impl LogEntry {
 }
 
 impl LogFilter {
+    /// All logs of these contracts, in block 0.
+    #[must_use]
+    pub fn new(contracts: impl IntoIterator<Item = Address>) -> Self {
+        Self { address: contracts.into_iter().collect(), ..Self::default() }
+    }
+
+    /// Requires one of these values as the next topic.
+    #[must_use]
+    pub fn topic(mut self, values: impl IntoIterator<Item = B256>) -> Self {
+        self.topics.push(values.into_iter().collect());
+        self
+    }
+
+    /// Accepts every value as the next topic.
+    #[must_use]
+    pub fn any_topic(self) -> Self {
+        self.topic([])
+    }
+
+    #[must_use]
+    pub fn in_blocks(&self, blocks: RangeInclusive<u64>) -> Self {
+        Self { from: *blocks.start(), to: *blocks.end(), ..self.clone() }
+    }
+
     pub(super) fn request(&self, anchor: BlockNumHash) -> Request {
+        self.unchecked_request().anchored(Anchor::Chain(anchor))
+    }
+
+    /// Its request, to test an endpoint. A search needs the checks of [`Rpc::newest_logs`](crate::Rpc::newest_logs).
+    #[must_use]
+    pub fn unchecked_request(&self) -> Request {
         let mut filter = serde_json::json!({
             "fromBlock": format!("0x{:x}", self.from),
             "toBlock": format!("0x{:x}", self.to),
@@ -79,7 +111,7 @@ impl LogFilter {
             let topics = self.topics.iter().map(|topic| if topic.is_empty() { None } else { Some(topic) });
             filter["topics"] = serde_json::json!(topics.collect::<Vec<_>>());
         }
-        Request::new("eth_getLogs", &serde_json::json!([filter])).anchored(Anchor::Chain(anchor))
+        Request::new("eth_getLogs", &serde_json::json!([filter]))
     }
 
     pub(super) fn matches_log(&self, log: &Log) -> bool {

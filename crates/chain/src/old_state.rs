@@ -1,10 +1,9 @@
 //! Calls at old blocks, whose results locate logs without a search.
 
-use alloy::primitives::{Address, Bytes, U64};
+use alloy::primitives::Address;
 use alloy::sol_types::SolCall;
-use serde_json::json;
 
-use crate::{Request, Rpc, RpcError};
+use crate::{EthCall, Request, Rpc, RpcError};
 
 /// A call's result at each of these blocks, which must be beyond the reach of reorganisations. `None` where the endpoint
 /// has no state, or the contract did not exist: not every client tells the two apart.
@@ -17,8 +16,8 @@ pub async fn call_at<C: SolCall>(
     call: &C,
     blocks: &[u64],
 ) -> Result<Vec<Option<C::Return>>, RpcError> {
-    let call = json!({ "to": contract, "data": Bytes::from(call.abi_encode()) });
-    let requests = blocks.iter().map(|block| Request::new("eth_call", &json!([call, U64::from(*block)])));
+    let call = EthCall::function(contract, call);
+    let requests = blocks.iter().map(|block| Request::execute(&call, (*block).into()));
     let decode = |answer| match rpc.returned::<C>(contract, answer) {
         Err(error) if error.is_rate_limit() => Err(error),
         result => Ok(result.ok()),

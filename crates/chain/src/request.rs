@@ -64,27 +64,8 @@ pub struct Request {
 impl Request {
     /// A request with these parameters, about no particular block.
     #[must_use]
-    pub fn new(method: &'static str, params: &Value) -> Self {
+    pub(crate) fn new(method: &'static str, params: &Value) -> Self {
         Self { method, params: params.to_string(), anchor: Anchor::None, is_verbatim: false }
-    }
-
-    /// An `eth_call` by block hash.
-    #[must_use]
-    pub fn call(to: Address, data: &[u8], block: B256) -> Self {
-        let data = alloy::hex::encode_prefixed(data);
-        Self::new("eth_call", &serde_json::json!([{ "to": to, "data": data }, at(block)])).anchored(Anchor::Hash(block))
-    }
-
-    /// Requests the block with this number, without its transactions.
-    #[must_use]
-    pub fn block(number: u64) -> Self {
-        Self::new("eth_getBlockByNumber", &serde_json::json!([format!("0x{number:x}"), false]))
-    }
-
-    /// Requests the endpoint's latest block, without its transactions.
-    #[must_use]
-    pub fn latest_block() -> Self {
-        Self::new("eth_getBlockByNumber", &serde_json::json!(["latest", false]))
     }
 
     /// The same request about this block.
@@ -98,13 +79,6 @@ impl Request {
     pub fn verbatim(self) -> Self {
         Self { is_verbatim: true, ..self }
     }
-}
-
-/// A block by its hash, in the form for `eth_call` and similar methods. If the hash is not canonical any more, the
-/// result is an error (EIP-1898).
-#[must_use]
-pub fn at(block: B256) -> Value {
-    serde_json::json!({ "blockHash": block, "requireCanonical": true })
 }
 
 /// Why a request has no result.

@@ -32,7 +32,9 @@ use crate::logs::cache::BlockLogs;
 use crate::obstacle::Obstacle;
 use crate::page_size::Learned;
 use crate::reading::Reading;
-use crate::{Anchor, Answer, ChainConfig, DRY_RUN_ORIGIN, MockTransport, Request, RpcConfigError, RpcError, RpcLimits};
+use crate::{
+    Anchor, Answer, ChainConfig, DRY_RUN_ORIGIN, LATEST, MockTransport, Request, RpcConfigError, RpcError, RpcLimits,
+};
 
 /// How long a search of history pauses for due work, and how often at most. So it gets a page every five seconds under any load.
 const YIELD_PAUSE: Duration = Duration::from_millis(50);
@@ -205,7 +207,7 @@ impl Rpc {
             return Ok(self);
         }
         self.block_proofs.require();
-        let history = Request::new("eth_getCode", &serde_json::json!([HISTORY, "latest"]));
+        let history = Request::code(HISTORY, LATEST);
         if self.ask_for::<Bytes>(history).await.is_ok_and(|code| code.is_empty()) {
             return Err(RpcConfigError::NoBlockProof { chain: self.chain });
         }

@@ -91,7 +91,7 @@ mod tests {
     fn the_set_of_slow_requests_is_bounded() {
         let slow = Slow::default();
         for number in 0..=REMEMBERED {
-            slow.insert(&Request::new("eth_getBalance", &json!([number, "latest"])));
+            slow.insert(&Request::balance(number, LATEST));
         }
         assert_eq!(slow.0.lock().len(), REMEMBERED - REMEMBERED / 8 + 1);
     }

@@ -44,8 +44,8 @@ mod with_state;
 
 use std::path::Path;
 
-use alloy::primitives::{Address, B256, U64};
-use ditto_chain::{ChainConfig, Request, Rpc, RpcConfigError, RpcError, RpcUrl, released};
+use alloy::primitives::{Address, B256};
+use ditto_chain::{ChainConfig, LATEST, Rpc, RpcConfigError, RpcError, RpcUrl, released};
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::edition::EditionStarts;
 use ditto_protocol::network::{Changes, NetworkConfig, adopt_founding_chains, adopt_route, announced_route};
@@ -139,11 +139,6 @@ enum RegistryFault {
     Origin,
 }
 
-#[derive(Deserialize)]
-struct Block {
-    hash: B256,
-}
-
 impl Announcement {
     /// Reads the settings at the endpoint's latest block.
     ///
@@ -168,11 +163,8 @@ impl Announcement {
             })
         };
         // Only the endpoint knows which chain it is on, so the client is created for any chain.
-        let request = Request::new("eth_chainId", &json!([]));
-        let chain = client(0)?.ask_for::<U64>(request).await.map_err(endpoint_error)?.to();
-        let latest = Request::new("eth_getBlockByNumber", &json!(["latest", false]));
-        let rpc = client(chain)?;
-        let Block { hash } = rpc.ask_for(latest).await.map_err(endpoint_error)?;
+        let rpc = client(client(0)?.chain_id().await.map_err(endpoint_error)?)?;
+        let hash = rpc.header(LATEST).await.map_err(endpoint_error)?.hash;
         Self::stored(&rpc, contract, hash).await?.in_force(&rpc, hash, depth, state_dir).await.map_err(endpoint_error)
     }
 
@@ -205,8 +197,7 @@ impl Announcement {
         let registry = announcement.announced().ok().and_then(|layers| layers.address(&self.registry_key()));
         let Some(registry) = registry else { return Ok(announcement) };
         // A full node has dropped the block's state during a long search. A registry's code and origin do not change.
-        let block =
-            if depth == Depth::Report { block } else { rpc.ask_for::<Block>(Request::latest_block()).await?.hash };
+        let block = if depth == Depth::Report { block } else { rpc.header(LATEST).await?.hash };
         let is_unconfirmed = depth == Depth::Show && announcement.lacks_history();
         if released(rpc, "WorkflowRegistry", registry, block).await?.is_none() {
             announcement.foreign_registry = Some((registry, RegistryFault::Code));

@@ -1,9 +1,8 @@
 //! Whether executors run one workflow. The owners' tools and `doctor` ask this, so they agree with executors.
 
 use alloy::primitives::{Bytes, U256};
-use ditto_chain::RpcError;
+use ditto_chain::{RpcError, StateOverrides};
 use ditto_tx::Fees;
-use serde_json::Value;
 
 use crate::contracts::Workflow;
 use crate::node::Node;
@@ -30,7 +29,7 @@ pub async fn decide(
     now: &Situation,
     fees: Fees,
     workflow: Workflow,
-    overrides: Value,
+    overrides: StateOverrides,
 ) -> Result<Decision, RpcError> {
     let results = measure(node, now, fees, std::slice::from_ref(&workflow), overrides).await?;
     let tried =
@@ -47,7 +46,7 @@ pub async fn decide(
 /// # Errors
 /// When the endpoint cannot simulate the next block.
 pub async fn probe(node: &Node, now: &Situation, fees: Fees) -> Result<(), RpcError> {
-    measure(node, now, fees, &[], Value::Null).await.map(drop)
+    measure(node, now, fees, &[], StateOverrides::default()).await.map(drop)
 }
 
 /// Explains that the entry point's terms pay for no run at these fees.

@@ -11,10 +11,9 @@
 use std::collections::BTreeMap;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, Bytes, U64};
-use alloy::sol_types::{SolCall, SolEvent};
-use ditto_chain::{LogFilter, Request, RpcError};
-use serde_json::json;
+use alloy::primitives::Address;
+use alloy::sol_types::SolEvent;
+use ditto_chain::{EthCall, LogFilter, Request, RpcError};
 
 use crate::batch::Method;
 use crate::contracts::DittoEntryPoint::{DittoEntryPointExecuterUnregister as Deactivated, getAssignedOperatorCall};
@@ -149,9 +148,8 @@ impl Departures {
 /// A signer's operator before a block, for one that has since deregistered or changed its signer. It is zero if the
 /// endpoint no longer has that state.
 async fn former_operator(node: &Node, signer: Address, block: u64) -> Result<Address, RpcError> {
-    let data = Bytes::from(getAssignedOperatorCall { delegatedSigner: signer }.abi_encode());
-    let call = json!([{ "to": node.entry_point, "data": data }, U64::from(block.saturating_sub(1))]);
-    match node.chain.rpc().ask(Request::new("eth_call", &call)).await {
+    let call = EthCall::function(node.entry_point, &getAssignedOperatorCall { delegatedSigner: signer });
+    match node.chain.rpc().ask(Request::execute(&call, block.saturating_sub(1).into())).await {
         Err(error @ (RpcError::Transport { .. } | RpcError::Late { .. })) => Err(error),
         Err(error) => {
             tracing::info!(%signer, %error, "cannot find a departed executor's operator; some of its turns may stay empty");

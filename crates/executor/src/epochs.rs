@@ -11,11 +11,10 @@
 use alloy::primitives::{Address, Bytes, U256, keccak256};
 use alloy::rpc::types::Block;
 use alloy::sol_types::SolCall;
-use ditto_chain::{Request, RpcError};
-use serde_json::json;
+use ditto_chain::{EthCall, Request, RpcError};
 
 use crate::contracts::DittoEntryPoint::{arrangeExecutorsCall, beginEpochCall};
-use crate::node::{Node, read};
+use crate::node::Node;
 use crate::situation::{Role, Situation};
 
 /// Number of recent blocks whose hashes the contract can read.
@@ -100,7 +99,7 @@ pub fn is_ours(now: &Situation, since: u64, signer: Address) -> bool {
 pub async fn call(node: &Node, step: Step) -> Result<Bytes, RpcError> {
     let Step::Begin(number) = step else { return Ok(arrangeExecutorsCall {}.abi_encode().into()) };
     let chain = node.chain.rpc().chain();
-    let block: Block = read(chain, Some(node.chain.rpc().ask(Request::block(number)).await))?;
+    let block: Block = node.chain.rpc().ask_for(Request::block(number)).await?;
     let header = alloy::rlp::encode(&block.header.inner);
     if keccak256(&header) != block.header.hash {
         return Err(RpcError::shape(chain, format!("the header of block {number} has fields that are not known here")));
@@ -113,8 +112,6 @@ pub async fn call(node: &Node, step: Step) -> Result<Bytes, RpcError> {
 /// # Errors
 /// If the call would revert, because another executor sent it first.
 pub async fn gas(node: &Node, data: &Bytes) -> Result<u64, RpcError> {
-    let call = json!([{ "from": node.signer, "to": node.entry_point, "data": data }]);
-    let gas: U256 =
-        read(node.chain.rpc().chain(), Some(node.chain.rpc().ask(Request::new("eth_estimateGas", &call)).await))?;
-    Ok(gas.saturating_to::<u64>().saturating_mul(5) / 4)
+    let call = EthCall::new(node.entry_point, data.clone()).sent_by(node.signer);
+    Ok(node.chain.rpc().estimate_gas(&call, None).await?.saturating_mul(5) / 4)
 }

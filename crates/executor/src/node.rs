@@ -2,9 +2,8 @@
 
 use alloy::primitives::{Address, B256, Bytes};
 use alloy::sol_types::SolCall;
-use ditto_chain::{Anchor, Answer, Batcher, Request, RpcError, at};
+use ditto_chain::{Anchor, Answer, Batcher, EthCall, LATEST, Request, RpcError, at};
 use serde::de::DeserializeOwned;
-use serde_json::json;
 
 use crate::contracts::DittoEntryPoint::protocolFeesCall;
 
@@ -25,23 +24,14 @@ impl Node {
     /// # Errors
     /// When the node does not answer, or this address has another contract.
     pub async fn connect(chain: Batcher, entry_point: Address, signer: Address) -> Result<Self, RpcError> {
-        let call = json!([{ "to": entry_point, "data": Bytes::from(protocolFeesCall {}.abi_encode()) }, "latest"]);
-        let answer = chain.rpc().ask(Request::new("eth_call", &call)).await;
-        let fees = decoded::<protocolFeesCall>(chain.rpc().chain(), Some(answer))?;
+        let fees = chain.rpc().view(entry_point, &protocolFeesCall {}, LATEST).await?;
         Ok(Self { chain, entry_point, fees, signer })
     }
 
     /// A call at a block. Every call sets the sender, because `isExecutor` depends on it.
     #[must_use]
     pub fn call<C: SolCall>(&self, to: Address, call: &C, block: B256) -> Request {
-        let call = json!({ "from": self.signer, "to": to, "data": Bytes::from(call.abi_encode()) });
-        Request::new("eth_call", &json!([call, at(block)])).anchored(Anchor::Hash(block))
-    }
-
-    /// A request about the signer's account at a block.
-    #[must_use]
-    pub fn account(&self, method: &'static str, block: B256) -> Request {
-        Request::new(method, &json!([self.signer, at(block)])).anchored(Anchor::Hash(block))
+        Request::execute(&EthCall::function(to, call).sent_by(self.signer), at(block)).anchored(Anchor::Hash(block))
     }
 }
 

@@ -1,8 +1,8 @@
 //! Reads a transaction's results from its receipt.
 
-use alloy::primitives::{Address, LogData, U256};
+use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolEvent;
-use ditto_tx::Receipt;
+use ditto_chain::Receipt;
 
 use crate::contracts::DittoEntryPoint::{
     DittoEntryPointCredited as Credited, DittoEntryPointExecutorPaid as Paid, DittoEntryPointGasUnpaid as Unpaid,
@@ -33,16 +33,15 @@ impl TxOutcome {
         let gas = U256::from(receipt.gas_used) * U256::from(receipt.effective_gas_price);
         let spent = gas + U256::from(receipt.l1_fee.unwrap_or_default());
         let mut outcome = Self { reverted: receipt.status == 0, spent, ..Self::default() };
-        for log in receipt.logs.iter().filter(|log| log.address == entry_point) {
-            let data = LogData::new_unchecked(log.topics.clone(), log.data.clone());
+        for log in receipt.logs.iter().filter(|log| log.address() == entry_point) {
             let workflow = |vault, id| Workflow { vaultAddress: vault, workflowId: id };
-            if let Ok(event) = Succeeded::decode_log_data(&data) {
+            if let Ok(event) = Succeeded::decode_log_data(log.data()) {
                 outcome.succeeded.push(workflow(event.vault, event.workflowId));
-            } else if let Ok(event) = Failed::decode_log_data(&data) {
+            } else if let Ok(event) = Failed::decode_log_data(log.data()) {
                 outcome.failed.push(workflow(event.vault, event.workflowId));
-            } else if let Ok(event) = Refused::decode_log_data(&data) {
+            } else if let Ok(event) = Refused::decode_log_data(log.data()) {
                 outcome.refused.push(workflow(event.vault, event.workflowId));
-            } else if let Ok(event) = Paid::decode_log_data(&data) {
+            } else if let Ok(event) = Paid::decode_log_data(log.data()) {
                 outcome.earned += event.amount;
             }
         }
@@ -52,8 +51,8 @@ impl TxOutcome {
 
 /// The number of turns that a transaction took over.
 pub(crate) fn takeovers(receipt: &Receipt, entry_point: Address) -> u64 {
-    let own = receipt.logs.iter().filter(|log| log.address == entry_point);
-    own.filter(|log| log.topics.first() == Some(&TakenOver::SIGNATURE_HASH)).count() as u64
+    let own = receipt.logs.iter().filter(|log| log.address() == entry_point);
+    own.filter(|log| log.topic0() == Some(&TakenOver::SIGNATURE_HASH)).count() as u64
 }
 
 /// Reads which workflows succeeded, and which vaults wasted the executor's gas.
@@ -62,15 +61,14 @@ pub(crate) fn vault_results(receipt: &Receipt, entry_point: Address) -> Mined {
     // A vault may refuse its refund, or use more gas than it pays for, as long as the fees cover that.
     let is_loss = outcome.earned < U256::from(receipt.gas_used) * U256::from(receipt.effective_gas_price);
     let mut mined = Mined { succeeded: outcome.succeeded, ..Mined::default() };
-    for log in receipt.logs.iter().filter(|log| log.address == entry_point) {
-        let data = LogData::new_unchecked(log.topics.clone(), log.data.clone());
-        let (vault, gas) = if let Ok(event) = Failed::decode_log_data(&data) {
+    for log in receipt.logs.iter().filter(|log| log.address() == entry_point) {
+        let (vault, gas) = if let Ok(event) = Failed::decode_log_data(log.data()) {
             (event.vault, event.gasUsed)
-        } else if let Ok(event) = Refused::decode_log_data(&data) {
+        } else if let Ok(event) = Refused::decode_log_data(log.data()) {
             (event.vault, U256::ZERO)
-        } else if is_loss && let Ok(event) = Unpaid::decode_log_data(&data) {
+        } else if is_loss && let Ok(event) = Unpaid::decode_log_data(log.data()) {
             (event.vault, event.gas)
-        } else if is_loss && let Ok(event) = Credited::decode_log_data(&data) {
+        } else if is_loss && let Ok(event) = Credited::decode_log_data(log.data()) {
             (event.account, U256::ZERO)
         } else {
             continue;

@@ -6,12 +6,12 @@
 use std::sync::Arc;
 
 use alloy::primitives::{B256, Bytes, U256};
-use ditto_chain::Heads;
+use ditto_chain::{Heads, Receipt};
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_runtime::stage::{Actor, Deadline, Outcome};
 use ditto_tx::{
-    Account, Broadcast, Call, Fees, NodeReply, Poll, Pool, Private, Receipt, SenderState, Status, Tracker,
-    release_nonce, upfront_cost,
+    Account, Broadcast, Call, Fees, NodeReply, Poll, Pool, Private, SenderState, Status, Tracker, release_nonce,
+    upfront_cost,
 };
 use metrics::counter;
 

@@ -1,8 +1,7 @@
 //! This executor's on-chain state at a block, read in one batch.
 
 use alloy::primitives::{U64, U256};
-use ditto_chain::{Head, Request, RpcError};
-use serde_json::json;
+use ditto_chain::{Anchor, Head, Request, RpcError, at};
 
 use crate::batch::Method;
 use crate::contracts::DittoEntryPoint::{
@@ -121,9 +120,9 @@ impl Situation {
             node.call(entry_point, &getAmountExecutorsCall {}, block),
             node.call(node.fees, &executionTermsCall {}, block),
             node.call(entry_point, &takeoverAtCall { blockNumber: U256::from(head.number + 1) }, block),
-            node.account("eth_getTransactionCount", block),
-            node.account("eth_getBalance", block),
-            Request::new("eth_maxPriorityFeePerGas", &json!([])),
+            Request::nonce(node.signer, at(block)).anchored(Anchor::Hash(block)),
+            Request::balance(node.signer, at(block)).anchored(Anchor::Hash(block)),
+            Request::suggested_tip(),
         ];
         let chain = node.chain.rpc().chain();
         let mut answers = node.chain.rpc().ask_all(requests).await.into_iter();

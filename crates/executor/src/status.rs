@@ -5,9 +5,7 @@ use std::collections::BTreeSet;
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, LogData, U256};
 use alloy::sol_types::SolEvent;
-use ditto_chain::{Head, LogEntry, LogFilter, Request, RpcError};
-use serde::Deserialize;
-use serde_json::json;
+use ditto_chain::{Head, LogEntry, LogFilter, Receipt, Request, RpcError};
 
 use crate::contracts::DittoEntryPoint::{
     DittoEntryPointEpochArranged as Arranged, DittoEntryPointEpochBegun as Begun,
@@ -15,7 +13,7 @@ use crate::contracts::DittoEntryPoint::{
     DittoEntryPointExecutorPaid as Paid, DittoEntryPointPrefundRefused as Refused,
     DittoEntryPointWorkflowFailed as Failed, getAssignedOperatorCall, stakeOfCall,
 };
-use crate::node::{Node, decoded, read};
+use crate::node::{Node, decoded};
 use crate::schedule;
 use crate::situation::Situation;
 
@@ -126,19 +124,6 @@ pub async fn operator_of(node: &Node, head: &Head) -> Result<Option<(Address, U2
     Ok(Some((operator, decoded::<stakeOfCall>(rpc.chain(), Some(rpc.ask(request).await))?)))
 }
 
-/// A transaction's cost and payer.
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Cost {
-    from: Address,
-    #[serde(with = "alloy::serde::quantity")]
-    gas_used: u64,
-    #[serde(default, with = "alloy::serde::quantity")]
-    effective_gas_price: u128,
-    #[serde(default, with = "alloy::serde::quantity::opt")]
-    l1_fee: Option<u128>,
-}
-
 impl Money {
     async fn read(node: &Node, now: &Situation) -> Result<Self, RpcError> {
         let head = BlockNumHash { number: now.head.number, hash: now.head.hash };
@@ -171,14 +156,7 @@ impl Money {
 async fn spent(node: &Node, logs: impl Iterator<Item = &LogEntry>) -> Result<U256, RpcError> {
     let transactions: BTreeSet<_> = logs.map(|log| (log.block_number, log.transaction_hash)).collect();
     let latest = transactions.iter().rev().take(MAX_TRANSACTIONS);
-    let requests = latest.map(|(_, hash)| Request::new("eth_getTransactionReceipt", &json!([hash]))).collect();
-    let mut spent = U256::ZERO;
-    for answer in node.chain.rpc().ask_all(requests).await {
-        let cost: Cost = read(node.chain.rpc().chain(), Some(answer))?;
-        if cost.from == node.signer {
-            let gas = U256::from(cost.gas_used) * U256::from(cost.effective_gas_price);
-            spent = spent.saturating_add(gas).saturating_add(U256::from(cost.l1_fee.unwrap_or_default()));
-        }
-    }
-    Ok(spent)
+    let requests = latest.map(|(_, hash)| Request::receipt(*hash)).collect();
+    let receipts: Vec<Receipt> = node.chain.rpc().ask_for_all(requests).await?;
+    Ok(receipts.iter().filter(|receipt| receipt.from == node.signer).map(Receipt::fee).sum())
 }

@@ -7,10 +7,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use alloy::primitives::{Address, Bytes, U256, address};
 use alloy::sol_types::{SolCall, SolError, SolValue};
-use ditto_chain::{Anchor, Request, RpcError, at};
+use ditto_chain::{Anchor, BlockOverrides, EthCall, Request, RpcError, StateOverrides, at};
 use ditto_tx::Fees;
 use futures::{StreamExt, TryStreamExt};
-use serde_json::{Value, json};
 
 use crate::batch::{Batch, Method};
 use crate::budget::SimulationBudget;
@@ -84,11 +83,11 @@ async fn try_group(
         if group.is_empty() || search.is_over() {
             continue;
         }
-        let results = match measure(node, now, fees, &group, Value::Null).await {
+        let results = match measure(node, now, fees, &group, StateOverrides::default()).await {
             Ok(results) => results,
             Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. })) => return Err(error),
             // If an empty list fails too, no workflow is to blame.
-            Err(error) if !can_simulate && measure(node, now, fees, &[], Value::Null).await.is_err() => {
+            Err(error) if !can_simulate && measure(node, now, fees, &[], StateOverrides::default()).await.is_err() => {
                 return Err(error);
             }
             Err(error) if group.len() > 1 => {
@@ -147,7 +146,7 @@ pub enum Forecast {
 /// # Errors
 /// When the node does not answer, or cannot try it.
 pub async fn forecast(node: &Node, now: &Situation, fees: Fees, workflow: Workflow) -> Result<Forecast, RpcError> {
-    let results = measure(node, now, fees, &[workflow], Value::Null).await?;
+    let results = measure(node, now, fees, &[workflow], StateOverrides::default()).await?;
     let tried =
         results.into_iter().next().ok_or_else(|| RpcError::shape(node.chain.rpc().chain(), "nothing was tried"))?;
     Ok(match <(U256, U256)>::abi_decode(&tried.result) {
@@ -156,13 +155,13 @@ pub async fn forecast(node: &Node, now: &Situation, fees: Fees, workflow: Workfl
     })
 }
 
-/// Simulates the workflows with the `RunMeter`, placed at the signer's address. `state` has further overrides, or is null.
+/// Simulates the workflows with the `RunMeter`, placed at the signer's address. `state` has further overrides.
 pub(crate) async fn measure(
     node: &Node,
     now: &Situation,
     fees: Fees,
     group: &[Workflow],
-    mut state: Value,
+    state: StateOverrides,
 ) -> Result<Vec<RunMeter::Tried>, RpcError> {
     let workflows = group
         .iter()
@@ -174,9 +173,8 @@ pub(crate) async fn measure(
         }
         _ => RunMeter::tryRunsCall { entryPoint: node.entry_point, workflows }.abi_encode(),
     };
-    state[node.signer.to_string()] = json!({ "code": RunMeter::DEPLOYED_BYTECODE });
-    state[CALLER.to_string()] = json!({ "balance": SIMULATED_BALANCE });
-    let call = SimulatedCall { from: CALLER, to: node.signer, data, gas: MOST_GAS };
+    let state = state.with_code(node.signer, &RunMeter::DEPLOYED_BYTECODE).with_balance(CALLER, SIMULATED_BALANCE);
+    let call = EthCall::new(node.signer, data).sent_by(CALLER).with_gas(MOST_GAS);
     let request = next_block_request(now, fees, call, &state);
     decoded::<RunMeter::tryRunsCall>(node.chain.rpc().chain(), Some(node.chain.rpc().ask(request).await))
 }
@@ -208,9 +206,9 @@ pub(crate) async fn accepted_absentee(
 ) -> Result<Option<Address>, RpcError> {
     let request = |absent: &Address| {
         let data = takeOverCall { absent: *absent, workflows: Vec::new() }.abi_encode();
-        let call = SimulatedCall { from: node.signer, to: node.entry_point, data, gas: MOST_GAS };
+        let call = EthCall::new(node.entry_point, data).sent_by(node.signer).with_gas(MOST_GAS);
         // No vault runs, so the price does not matter.
-        next_block_request(now, Fees { max: 0, priority: 0 }, call, &json!({}))
+        next_block_request(now, Fees { max: 0, priority: 0 }, call, &StateOverrides::default())
     };
     let answers = node.chain.rpc().ask_all(operators.iter().map(request).collect()).await;
     for (operator, answer) in operators.iter().zip(answers) {
@@ -225,33 +223,23 @@ pub(crate) async fn accepted_absentee(
 
 /// Simulates a call that runs a list. All such functions of the entry point have the same return type.
 async fn check_call(node: &Node, now: &Situation, fees: Fees, data: Vec<u8>, gas: u64) -> Result<Vec<bool>, RpcError> {
-    let state = json!({ node.signer.to_string(): { "balance": SIMULATED_BALANCE } });
+    let state = StateOverrides::default().with_balance(node.signer, SIMULATED_BALANCE);
     let gas = gas.saturating_add(ditto_tx::offered_data_gas(node.chain.rpc().chain(), data.len(), fees));
-    let call = SimulatedCall { from: node.signer, to: node.entry_point, data, gas };
+    let call = EthCall::new(node.entry_point, data).sent_by(node.signer).with_gas(gas);
     let request = next_block_request(now, fees, call, &state);
     decoded::<runMultipleWorkflowsCall>(node.chain.rpc().chain(), Some(node.chain.rpc().ask(request).await))
 }
 
-struct SimulatedCall {
-    from: Address,
-    to: Address,
-    data: Vec<u8>,
-    gas: u64,
-}
-
 /// Builds an `eth_call` that runs as part of the next block, with these state overrides. It uses the highest gas price
 /// that the transaction may be mined with: a vault that accepts this price accepts every lower one.
-fn next_block_request(now: &Situation, fees: Fees, call: SimulatedCall, state: &Value) -> Request {
-    let SimulatedCall { from, to, data, gas } = call;
-    let call = json!({
-        "from": from, "to": to, "data": Bytes::from(data), "gas": U256::from(gas), "gasPrice": U256::from(fees.max),
-    });
-    // The next block may have the same timestamp, and would then refuse a payment that is due a second later.
-    let block = json!({
-        "number": U256::from(now.head.number + 1),
-        "time": U256::from(now.head.timestamp),
-        "baseFeePerGas": U256::from(fees.max - fees.priority),
-    });
+fn next_block_request(now: &Situation, fees: Fees, call: EthCall, state: &StateOverrides) -> Request {
+    let call = EthCall { gas_price: Some(U256::from(fees.max)), ..call };
+    let block = BlockOverrides {
+        number: Some(now.head.number + 1),
+        // The next block may have the same timestamp, and would then refuse a payment that is due a second later.
+        time: Some(now.head.timestamp),
+        base_fee_per_gas: Some(U256::from(fees.max - fees.priority)),
+    };
     let hash = now.head.hash;
-    Request::new("eth_call", &json!([call, at(hash), state, block])).anchored(Anchor::Hash(hash))
+    Request::execute_in(&call, at(hash), state, block).anchored(Anchor::Hash(hash))
 }

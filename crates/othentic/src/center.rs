@@ -2,11 +2,9 @@
 
 use std::sync::Arc;
 
-use alloy::primitives::{Address, B256, Bytes, U64, U128, U256};
+use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::{SolCall, SolError};
-use ditto_chain::{Anchor, CallsAt, ChainConfig, Request, Rpc, RpcError, RpcUrl, at};
-use serde::Deserialize;
-use serde_json::json;
+use ditto_chain::{Anchor, CallsAt, ChainConfig, EthCall, Header, LATEST, Request, Rpc, RpcError, RpcUrl, at};
 
 use crate::bls::PublicKey;
 use crate::message::Deployment;
@@ -81,19 +79,12 @@ impl CenterError {
     }
 }
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Block {
-    hash: B256,
-    base_fee_per_gas: Option<U128>,
-}
-
 /// An AttestationCenter at the block that was the latest when it was connected.
 pub(crate) struct Center {
     pub rpc: Arc<Rpc>,
     address: Address,
     obls: Address,
-    block: Block,
+    block: Header,
 }
 
 impl Center {
@@ -101,12 +92,12 @@ impl Center {
         let mut config = ChainConfig { timeout_ms: TIMEOUT_MS, ..ChainConfig::new(vec![url]) };
         config.evm.calls = CallsAt::Node;
         let rpc = Arc::new(Rpc::new(center.chain_id, &config).map_err(|_| CenterError::Url)?);
-        let found = rpc.ask_for::<U64>(Request::new("eth_chainId", &json!([]))).await?.to();
+        let found = rpc.chain_id().await?;
         if found != center.chain_id {
             return Err(CenterError::WrongChain { expected: center.chain_id, found });
         }
-        let block = rpc.ask_for(Request::new("eth_getBlockByNumber", &json!(["latest", false]))).await?;
-        if rpc.ask_for::<Bytes>(Request::new("eth_getCode", &json!([center.address, "latest"]))).await?.is_empty() {
+        let block = rpc.header(LATEST).await?;
+        if rpc.code(center.address, LATEST).await?.is_empty() {
             return Err(CenterError::NoContract(center));
         }
         let mut connected = Self { rpc, address: center.address, obls: Address::ZERO, block };
@@ -115,7 +106,7 @@ impl Center {
     }
 
     pub(crate) fn base_fee(&self) -> u128 {
-        self.block.base_fee_per_gas.unwrap_or_default().to()
+        self.block.base_fee()
     }
 
     /// The rules of a task definition. An unknown definition has the default rules, and fails in the dry run.
@@ -165,8 +156,8 @@ impl Center {
 
     /// Runs `submitTask` with `eth_call`.
     pub(crate) async fn dry_run(&self, from: Address, data: &Bytes) -> Result<(), CenterError> {
-        let params = json!([{ "from": from, "to": self.address, "data": data }, at(self.block.hash)]);
-        let request = Request::new("eth_call", &params).anchored(Anchor::Hash(self.block.hash));
+        let call = EthCall::new(self.address, data.clone()).sent_by(from);
+        let request = Request::execute(&call, at(self.block.hash)).anchored(Anchor::Hash(self.block.hash));
         self.rpc.ask(request).await.map(drop).map_err(CenterError::from_submission)
     }
 

@@ -9,8 +9,7 @@ use std::time::Duration;
 
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::{
-    ContractsConfig, Head, Heads, Request, Rpc, RpcError, SetError, SetReader, Settling, next_opened, routine_call,
-    task_rule,
+    ContractsConfig, Head, Heads, Rpc, RpcError, SetError, SetReader, Settling, next_opened, routine_call, task_rule,
 };
 use ditto_core::telemetry::Check;
 use ditto_p2p::Network;
@@ -257,9 +256,7 @@ impl Following {
         is_chain_id_checked: &mut bool,
     ) -> Result<(), ReadError> {
         if !*is_chain_id_checked {
-            let found: alloy::primitives::U64 =
-                self.rpc.ask_for(Request::new("eth_chainId", &serde_json::json!([]))).await?;
-            let found = found.to::<u64>();
+            let found = self.rpc.chain_id().await?;
             let expected = self.rpc.chain();
             if found != expected {
                 return Err(ReadError::WrongChain { found, expected });

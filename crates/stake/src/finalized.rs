@@ -4,10 +4,9 @@
 //! The round's time must be further in the past than L1 needs to finalize a block (up to 20 minutes on
 //! Ethereum). An operator whose node has not finalized it abstains.
 
-use alloy::eips::BlockNumHash;
-use alloy::primitives::{B256, U64};
-use ditto_chain::{Request, Rpc, RpcError};
-use serde::Deserialize;
+use alloy::eips::{BlockId, BlockNumHash};
+use alloy::primitives::B256;
+use ditto_chain::{Header, LATEST, Rpc, RpcError};
 
 use crate::ReadError;
 
@@ -20,16 +19,9 @@ pub struct L1Block {
     pub timestamp: u64,
 }
 
-#[derive(Deserialize)]
-struct RawBlock {
-    number: U64,
-    hash: B256,
-    timestamp: U64,
-}
-
-impl From<RawBlock> for L1Block {
-    fn from(raw: RawBlock) -> Self {
-        Self { number: raw.number.to(), hash: raw.hash, timestamp: raw.timestamp.to() }
+impl From<Header> for L1Block {
+    fn from(header: Header) -> Self {
+        Self { number: header.number, hash: header.hash, timestamp: header.timestamp }
     }
 }
 
@@ -39,8 +31,7 @@ impl L1Block {
     /// # Errors
     /// When there is no answer.
     pub async fn finalized(l1: &Rpc) -> Result<Self, RpcError> {
-        let request = Request::new("eth_getBlockByNumber", &serde_json::json!(["finalized", false]));
-        Ok(l1.ask_for::<RawBlock>(request).await?.into())
+        Ok(l1.header(BlockId::finalized()).await?.into())
     }
 
     /// Reads the newest block.
@@ -48,8 +39,7 @@ impl L1Block {
     /// # Errors
     /// When there is no answer.
     pub async fn latest(l1: &Rpc) -> Result<Self, RpcError> {
-        let request = Request::latest_block();
-        Ok(l1.ask_for::<RawBlock>(request).await?.into())
+        Ok(l1.header(LATEST).await?.into())
     }
 
     /// Reads a block by its number.
@@ -57,7 +47,7 @@ impl L1Block {
     /// # Errors
     /// When there is no answer.
     pub async fn read(l1: &Rpc, number: u64) -> Result<Self, RpcError> {
-        Ok(l1.ask_for::<RawBlock>(Request::block(number)).await?.into())
+        Ok(l1.header(number.into()).await?.into())
     }
 }
 

@@ -8,7 +8,7 @@ use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
 use alloy::sol_types::{SolCall, SolEvent, SolInterface, SolStruct, SolValue};
 use ditto_chain::bindings::attestation_center::AttestationCenter::taskDefinitionCall;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::{Batcher, LogFilter, RpcError};
+use ditto_chain::{Batcher, LogFilter, Request, RpcError, Transaction};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::consent::{SigningDomain, VerdictBatch};
 use ditto_protocol::proposal::recover;
@@ -20,7 +20,7 @@ use crate::bindings::challenges::ChallengeManager::{
     challengeVotesCall,
 };
 use crate::bindings::slasher::Slasher::slashVotesCall;
-use crate::reads::{Transaction, none_if_reverted};
+use crate::reads::{batched, none_if_reverted};
 use crate::{ReadError, finalized_at};
 
 /// Seconds for which a fault can be punished: EigenLayer's withdrawal delay, as in the `Slasher`.
@@ -86,7 +86,7 @@ impl ProofReader {
         let input = match ProofLogged::decode_raw_log(log.topics.iter().copied(), &log.data) {
             Ok(logged) => logged.proof,
             // Governance can name a manager that does not log it.
-            Err(_) => Transaction::read(&self.chain, log.transaction_hash).await?.input,
+            Err(_) => batched::<Transaction>(&self.chain, Request::transaction(log.transaction_hash)).await?.input,
         };
         let is_challenge = |at: &usize| SELECTORS.iter().any(|selector| input[*at..].starts_with(selector));
         let starts: Vec<usize> = (0..input.len()).filter(is_challenge).take(MAX_CANDIDATES).collect();

@@ -1,8 +1,6 @@
 //! Small reads that several modules share.
 
-use alloy::primitives::{Address, B256, Bytes};
 use ditto_chain::{Batcher, Request, RpcError};
-use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
 /// A contract's response; `None` when it reverts, or the address has no contract or no such function.
@@ -18,16 +16,4 @@ pub(crate) fn none_if_reverted<T>(answer: Result<T, RpcError>) -> Result<Option<
 pub(crate) async fn batched<T: DeserializeOwned>(chain: &Batcher, request: Request) -> Result<T, RpcError> {
     let answer = chain.ask(request).await?;
     serde_json::from_str(answer.get()).map_err(|error| RpcError::shape(chain.rpc().chain(), error.to_string()))
-}
-
-#[derive(Deserialize)]
-pub(crate) struct Transaction {
-    pub from: Address,
-    pub input: Bytes,
-}
-
-impl Transaction {
-    pub async fn read(chain: &Batcher, hash: B256) -> Result<Self, RpcError> {
-        batched(chain, Request::new("eth_getTransactionByHash", &serde_json::json!([hash]))).await
-    }
 }

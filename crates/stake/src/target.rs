@@ -3,10 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{Address, B256, keccak256};
-use alloy::sol_types::{SolCall, SolError};
+use alloy::sol_types::SolError;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::{Anchor, Request, Rpc, RpcError, at};
-use serde_json::json;
+use ditto_chain::{Anchor, EthCall, Request, Rpc, RpcError, at};
 
 use crate::L1State;
 use crate::bindings::handler::InternalTaskHandler::{
@@ -116,8 +115,8 @@ async fn refuses_to_jail(
     controller: Address,
     block: B256,
 ) -> Result<bool, RpcError> {
-    let data = alloy::hex::encode_prefixed(OBLS::setJailedCall { controller, jailed: true }.abi_encode());
-    let request = Request::new("eth_call", &json!([{ "from": handler, "to": obls, "data": data }, at(block)]));
+    let call = EthCall::function(obls, &OBLS::setJailedCall { controller, jailed: true }).sent_by(handler);
+    let request = Request::execute(&call, at(block));
     match chain.ask(request.anchored(Anchor::Hash(block))).await {
         Ok(_) => Ok(false),
         Err(RpcError::Reverted(reason)) if reason.starts_with(&OBLS::PowerSourceUnderNotice::SELECTOR) => Ok(true),

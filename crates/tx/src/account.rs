@@ -6,7 +6,7 @@ use alloy::eips::eip7702::Authorization;
 use alloy::eips::eip7702::constants::MAGIC;
 use alloy::primitives::{Address, Bytes, TxKind, U256};
 use alloy::signers::local::PrivateKeySigner;
-use ditto_chain::{Head, Request, Rpc, RpcError};
+use ditto_chain::{Head, LATEST, Request, Rpc, RpcError};
 use futures::FutureExt;
 use parking_lot::{Mutex as StdMutex, MutexGuard as StdMutexGuard};
 use tokio::sync::{Mutex, MutexGuard};
@@ -153,13 +153,13 @@ impl Account {
     /// # Errors
     /// When the node does not answer.
     pub async fn mined(&self, rpc: &Rpc) -> Result<u64, RpcError> {
-        lookup::count_at(rpc, self.address(), "latest").await
+        rpc.nonce(self.address(), LATEST).await
     }
 
     /// The request behind [`Self::mined`], for batching.
     #[must_use]
     pub fn count(&self) -> Request {
-        lookup::count(self.address(), "latest")
+        Request::nonce(self.address(), LATEST)
     }
 
     /// The nonces to fill, because none of our transactions will use them and later ones would wait for ever. Call it

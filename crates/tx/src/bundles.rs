@@ -30,7 +30,6 @@ use parking_lot::Mutex;
 use serde_json::json;
 
 use crate::account::Account;
-use crate::lookup::decode;
 use crate::relay::Relay;
 use crate::signer::{SignError, Signer};
 use crate::submission::Signed;
@@ -57,14 +56,14 @@ impl NextBlock {
     /// The requests for [`Self::decode`].
     #[must_use]
     pub fn requests(account: &Account) -> Vec<Request> {
-        vec![Request::new("eth_blockNumber", &json!([])), account.count()]
+        vec![Request::block_number(), account.count()]
     }
 
     /// # Errors
     /// When an answer is missing or an error.
     pub fn decode(rpc: &Rpc, mut answers: impl Iterator<Item = Answer>) -> Result<Self, RpcError> {
-        let latest: u64 = decode::<U64>(rpc, answers.next())?.to();
-        let mined = decode::<U64>(rpc, answers.next())?.to();
+        let latest: u64 = rpc.decode::<U64>(answers.next())?.to();
+        let mined = rpc.decode::<U64>(answers.next())?.to();
         Ok(Self { number: latest.saturating_add(1), mined, is_last_chance: false })
     }
 }

@@ -4,25 +4,12 @@
 //! transactions does.
 
 use alloy::primitives::{Address, U64};
-use ditto_chain::{Answer, Request, Rpc, RpcError};
+use ditto_chain::{Header, LATEST, Request, Rpc, RpcError};
+use serde::Deserialize;
 use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
-use serde_json::json;
 
 /// Number of doubling steps back from the latest block. They reach 63 blocks, whose state every full node has.
 const STEPS: u32 = 6;
-
-/// The fields of an endpoint's latest block that are used.
-#[derive(Clone, Copy, Debug, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct Latest {
-    #[serde(with = "alloy::serde::quantity")]
-    pub number: u64,
-    #[serde(with = "alloy::serde::quantity")]
-    pub timestamp: u64,
-    #[serde(default, with = "alloy::serde::quantity::opt")]
-    pub base_fee_per_gas: Option<u128>,
-}
 
 /// The result of searching for the block that used a nonce.
 pub(crate) enum Search<T> {
@@ -34,29 +21,11 @@ pub(crate) enum Search<T> {
     Unknown,
 }
 
-/// Requests the number of an account's transactions at a block, named by number or tag.
-pub(crate) fn count(address: Address, block: impl Serialize) -> Request {
-    Request::new("eth_getTransactionCount", &json!([address, block]))
-}
-
-pub(crate) async fn count_at(rpc: &Rpc, address: Address, block: impl Serialize) -> Result<u64, RpcError> {
-    Ok(rpc.ask_for::<U64>(count(address, block)).await?.to())
-}
-
-/// Decodes one answer of a batch.
-///
-/// # Errors
-/// When the answer is missing, an error, or of another type.
-pub fn decode<T: DeserializeOwned>(rpc: &Rpc, answer: Option<Answer>) -> Result<T, RpcError> {
-    let answer = answer.unwrap_or_else(|| Err(RpcError::shape(rpc.chain(), "no answer")))?;
-    serde_json::from_str(answer.get()).map_err(|error| RpcError::shape(rpc.chain(), error.to_string()))
-}
-
 /// The latest block and the number of the account's mined transactions, both from one endpoint.
-pub(crate) async fn latest(rpc: &Rpc, address: Address) -> Result<(Latest, u64), RpcError> {
-    let block = Request::new("eth_getBlockByNumber", &json!(["latest", false]));
-    let mut answers = rpc.ask_all(vec![block, count(address, "latest")]).await.into_iter();
-    Ok((decode(rpc, answers.next())?, decode::<U64>(rpc, answers.next())?.to()))
+pub(crate) async fn latest(rpc: &Rpc, address: Address) -> Result<(Header, u64), RpcError> {
+    let block = Request::header(LATEST);
+    let mut answers = rpc.ask_all(vec![block, Request::nonce(address, LATEST)]).await.into_iter();
+    Ok((rpc.decode(answers.next())?, rpc.decode::<U64>(answers.next())?.to()))
 }
 
 /// Finds the block that used a nonce. `T` is a hash, or with `full` a whole transaction.
@@ -86,7 +55,7 @@ async fn search<T: DeserializeOwned>(
     let mut unused = None;
     for step in 0..STEPS {
         let block = used.saturating_sub(1 << step);
-        if count_at(rpc, address, U64::from(block)).await? <= nonce {
+        if rpc.nonce(address, block.into()).await? <= nonce {
             unused = Some(block);
             break;
         }
@@ -95,18 +64,18 @@ async fn search<T: DeserializeOwned>(
     let Some(mut unused) = unused else { return Ok(Search::Older) };
     while used - unused > 1 {
         let block = used.midpoint(unused);
-        if count_at(rpc, address, U64::from(block)).await? <= nonce {
+        if rpc.nonce(address, block.into()).await? <= nonce {
             unused = block;
         } else {
             used = block;
         }
     }
     // One batch repeats both counts, because the search may have spanned a reorganisation or several endpoints.
-    let block = Request::new("eth_getBlockByNumber", &json!([U64::from(used), full]));
-    let requests = vec![count(address, U64::from(unused)), block, count(address, U64::from(used))];
+    let block = if full { Request::full_block(used) } else { Request::block(used) };
+    let requests = vec![Request::nonce(address, unused.into()), block, Request::nonce(address, used.into())];
     let mut answers = rpc.ask_all(requests).await.into_iter();
-    let before: u64 = decode::<U64>(rpc, answers.next())?.to();
-    let block: Block<T> = decode(rpc, answers.next())?;
-    let after: u64 = decode::<U64>(rpc, answers.next())?.to();
+    let before: u64 = rpc.decode::<U64>(answers.next())?.to();
+    let block: Block<T> = rpc.decode(answers.next())?;
+    let after: u64 = rpc.decode::<U64>(answers.next())?.to();
     Ok(if (before..after).contains(&nonce) { Search::Found(block.transactions) } else { Search::Unknown })
 }

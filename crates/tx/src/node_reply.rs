@@ -1,7 +1,6 @@
 //! Sends a transaction to a node and interprets the response.
 
 use ditto_chain::{Answer, Request, RpcError};
-use serde_json::json;
 
 use crate::broadcast::Broadcast;
 use crate::submission::Signed;
@@ -85,7 +84,7 @@ impl Signed {
     /// The request that sends it. Several may be batched; nodes process them in order.
     #[must_use]
     pub fn request(&self) -> Request {
-        Request::new("eth_sendRawTransaction", &json!([self.raw]))
+        Request::send_transaction(&self.raw)
     }
 }
 

@@ -8,13 +8,11 @@
 //! Senders ask before they take a nonce, because a transaction that no pool holds blocks all later ones.
 
 use alloy::primitives::{Address, Bytes, U64, U256};
-use ditto_chain::{Request, Rpc, RpcError};
+use ditto_chain::{LATEST, Request, Rpc, RpcError};
 use ditto_protocol::FeeCap;
-use serde_json::json;
 
 use crate::account::Account;
 use crate::fees::{FeeRule, Fees};
-use crate::lookup::{self, decode};
 use crate::submission::Signed;
 
 /// The pool behind a chain's endpoints.
@@ -69,14 +67,13 @@ impl SenderState {
     /// # Errors
     /// When the endpoint does not answer.
     pub async fn read(rpc: &Rpc, address: Address) -> Result<Self, RpcError> {
-        let latest = |method| Request::new(method, &json!([address, "latest"]));
         // The count comes first, so a transaction that is mined between two answers still counts as unmined.
-        let requests = vec![lookup::count(address, "latest"), latest("eth_getBalance"), latest("eth_getCode")];
+        let requests = [Request::nonce, Request::balance, Request::code].map(|request| request(address, LATEST)).into();
         let mut answers = rpc.ask_all(requests).await.into_iter();
         Ok(Self {
-            mined: decode::<U64>(rpc, answers.next())?.to(),
-            balance: decode(rpc, answers.next())?,
-            is_delegated: !decode::<Bytes>(rpc, answers.next())?.is_empty(),
+            mined: rpc.decode::<U64>(answers.next())?.to(),
+            balance: rpc.decode(answers.next())?,
+            is_delegated: !rpc.decode::<Bytes>(answers.next())?.is_empty(),
         })
     }
 

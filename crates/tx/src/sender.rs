@@ -15,22 +15,22 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::{Address, B256, U256};
-use alloy::rpc::types::{Header, TransactionReceipt};
+use alloy::rpc::types::TransactionReceipt;
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, anyhow, bail};
 pub use ditto_chain::Intent;
-use ditto_chain::{Request, Rpc, RpcError};
+use ditto_chain::{EthCall, LATEST, Rpc, RpcError};
 use ditto_protocol::FeeCap;
 use ditto_system::{Instant, now_ms, sleep};
 use parking_lot::Mutex;
-use serde_json::json;
 
 use crate::account::upfront_cost;
 use crate::pool::{Pool, SenderState};
 use crate::{
     Account, Broadcast, Call, FeeRule, Fees, NodeReply, NonceGuard, NonceUser, Response, Signed, Signer, Submission,
-    Transmitter, lookup,
+    Transmitter,
 };
+use alloy::eips::BlockId;
 use attempts::{Attempts, Recorder};
 use earlier::{Continued, Earlier};
 
@@ -79,7 +79,7 @@ pub struct Payer {
 impl Payer {
     /// Reads the chain's gas prices for this address.
     pub async fn new(rpc: Arc<Rpc>, address: Address, base_fee: u128) -> Self {
-        let asked = rpc.ask_for::<U256>(Request::new("eth_maxPriorityFeePerGas", &json!([]))).await;
+        let asked = rpc.suggested_tip().await;
         // Some clients lack the method. A tip of one gwei is enough on every chain.
         let priority = asked.map_or(1_000_000_000, |wei| wei.saturating_to());
         let fees = Fees::now(base_fee, priority, 0, u64::MAX);
@@ -101,7 +101,7 @@ impl Payer {
     /// # Errors
     /// When the endpoint does not answer.
     pub async fn balance(&self) -> Result<U256, RpcError> {
-        self.rpc.ask_for(Request::new("eth_getBalance", &json!([self.address, "latest"]))).await
+        self.rpc.balance(self.address, LATEST).await
     }
 
     /// Estimates a transaction's gas, and adds a fifth.
@@ -109,11 +109,11 @@ impl Payer {
     /// # Errors
     /// When the transaction would fail.
     pub async fn estimate(&self, intent: &Intent) -> Result<u64, RpcError> {
-        let call = json!({ "from": self.address, "to": intent.to, "value": intent.value, "data": intent.data });
+        let call = EthCall::new(intent.to, intent.data.clone()).sent_by(self.address).with_value(intent.value);
         let mined_in = *self.mined_in.lock();
         let gas = match mined_in {
             Some(block) => lagging::estimate_after(&self.rpc, &call, block).await?,
-            None => lagging::estimate(&self.rpc, &json!([call])).await?,
+            None => self.rpc.estimate_gas(&call, None).await?,
         };
         // The margin must not lift a transaction that fits above the cap.
         let cap = if gas <= TRANSACTION_GAS { TRANSACTION_GAS } else { u64::MAX };
@@ -283,8 +283,7 @@ impl Sender {
 
     /// Whether gas for new state is exempt from the cap on a transaction (EIP-8037).
     async fn has_state_gas(&self) -> Result<bool, RpcError> {
-        let latest = Request::new("eth_getBlockByNumber", &json!(["latest", false]));
-        let head = self.rpc.ask_for::<Header>(latest).await?;
+        let head = self.rpc.header(LATEST).await?;
         Ok(self.rpc.storage_price(head.hash).await?.is_dear())
     }
 
@@ -320,7 +319,7 @@ impl Sender {
             };
             let nonce = match &guard {
                 Some(guard) => guard.nonce(),
-                None => lookup::count_at(&self.rpc, address, "pending").await?,
+                None => self.rpc.nonce(address, BlockId::pending()).await?,
             };
             let mut submission = Submission::prepared(nonce, gas, 1);
             let Response { reply, error } = self.transmit(intent, &mut submission, fees).await?;
@@ -354,9 +353,9 @@ impl Sender {
             }
             if reply == NodeReply::NonceTaken {
                 if let Some(guard) = guard {
-                    guard.taken(lookup::count_at(&self.rpc, address, "latest").await?);
+                    guard.taken(self.rpc.nonce(address, LATEST).await?);
                 }
-            } else if lookup::count_at(&self.rpc, address, "pending").await? <= nonce {
+            } else if self.rpc.nonce(address, BlockId::pending()).await? <= nonce {
                 // No other transaction has the nonce, so the fee is below the endpoint's minimum.
                 if let Some(last) = submission.signed.last()
                     && let Some(higher) = self.replacement(fees, last, gas)

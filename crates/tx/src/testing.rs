@@ -101,7 +101,7 @@ impl Node {
     }
 
     pub async fn ask(&self, method: &'static str, params: Value) -> Value {
-        self.anvil.ask_for(Request::new(method, &params)).await.unwrap()
+        self.anvil.ask_for(Request::raw(method, &params)).await.unwrap()
     }
 
     pub async fn mine(&self, blocks: u64) {
@@ -146,7 +146,7 @@ async fn answer(anvil: &Rpc, faults: &Mutex<Faults>, request: Value) -> Result<V
         _ if sends && now.swallows => return Ok(json!(B256::ZERO)),
         "eth_getTransactionReceipt" if now.hides_receipts => return Ok(Value::Null),
         "txpool_contentFrom" if now.shows_pool_as_geth => {
-            let all: Value = anvil.ask_for(Request::new("txpool_content", &json!([]))).await.unwrap();
+            let all: Value = anvil.ask_for(Request::raw("txpool_content", &json!([]))).await.unwrap();
             return Ok(json!({ "pending": all["pending"].as_object().unwrap().values().next(), "queued": {} }));
         }
         _ => {}
@@ -160,9 +160,9 @@ async fn answer(anvil: &Rpc, faults: &Mutex<Faults>, request: Value) -> Result<V
             *param = json!(U64::from(block));
         }
     }
-    let result = anvil.ask_for(Request::new(method, &params)).await.map_err(|error| error.to_string());
+    let result = anvil.ask_for(Request::raw(method, &params)).await.map_err(|error| error.to_string());
     if sends && now.loses_answer {
-        anvil.ask(Request::new("anvil_mine", &json!(["0x1"]))).await.unwrap();
+        anvil.ask(Request::raw("anvil_mine", &json!(["0x1"]))).await.unwrap();
         return Err("nonce too low".to_owned());
     }
     result

@@ -6,14 +6,12 @@ use std::time::Duration;
 use std::time::Instant;
 
 use alloy::primitives::{Address, B256, U64};
-use ditto_chain::{Request, Rpc, RpcError};
+use ditto_chain::{LATEST, Receipt, Request, Rpc, RpcError};
 #[cfg(target_family = "wasm")]
 use ditto_system::Instant;
 use serde::de::{DeserializeOwned, IgnoredAny};
-use serde_json::json;
 
-use crate::lookup::{self, Search, decode};
-use crate::receipt::Receipt;
+use crate::lookup::{self, Search};
 use crate::submission::Submission;
 
 /// Polls that show a nonce as used without a receipt, before each search for its block. Most receipts arrive by then.
@@ -61,16 +59,16 @@ impl<R: DeserializeOwned> Poll<R> {
     pub async fn ask(rpc: &Rpc, address: Address, hashes: Vec<B256>) -> Result<Self, RpcError> {
         // The nonce comes last, so it is read at the same state as the receipts or a later one. A transaction that is
         // mined between the two then lacks its receipt in one poll only.
-        let requests = hashes.iter().map(receipt).chain([lookup::count(address, "latest")]).collect();
+        let requests = hashes.iter().map(receipt).chain([Request::nonce(address, LATEST)]).collect();
         let mut answers = rpc.ask_all(requests).await;
-        let mined = decode::<U64>(rpc, answers.pop())?.to();
+        let mined = rpc.decode::<U64>(answers.pop())?.to();
         let mut receipts = BTreeMap::new();
         let mut unknown = HashSet::new();
         for (hash, answer) in hashes.into_iter().zip(answers) {
             // Geth returns an error for transactions that it does not find while it indexes its blocks.
             if matches!(answer, Err(RpcError::Node { .. })) {
                 unknown.insert(hash);
-            } else if let Some(receipt) = decode(rpc, Some(answer))? {
+            } else if let Some(receipt) = rpc.decode(Some(answer))? {
                 receipts.insert(hash, receipt);
             }
         }
@@ -98,11 +96,11 @@ impl<R> Poll<R> {
 /// When the endpoint does not answer for one of them.
 pub async fn receipts(rpc: &Rpc, hashes: &[B256]) -> Result<Vec<Option<Receipt>>, RpcError> {
     let answers = rpc.ask_all(hashes.iter().map(receipt).collect()).await;
-    answers.into_iter().map(|answer| decode(rpc, Some(answer))).collect()
+    answers.into_iter().map(|answer| rpc.decode(Some(answer))).collect()
 }
 
 fn receipt(hash: &B256) -> Request {
-    Request::new("eth_getTransactionReceipt", &json!([hash]))
+    Request::receipt(*hash)
 }
 
 /// The transaction that used a submission's nonce.

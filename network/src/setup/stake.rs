@@ -86,9 +86,7 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
     weights(planner, avs, stake)?;
     let amount = U96::from(challenges.bounty_wei);
     planner.set("challenges.bounty_wei", avs, AvsGovernance::setBountyCall { amount })?;
-    if !amount.is_zero()
-        && planner.fork(avs.chain)?.remote().account_field::<U256>("eth_getBalance", avs.address)?.is_zero()
-    {
+    if !amount.is_zero() && planner.fork(avs.chain)?.remote().balance(avs.address)?.is_zero() {
         planner.note("there is no ether for bounties; run `ditto-network fund bounties AMOUNT`");
     }
     // First, because a new power source needs notice once sets wait.

@@ -53,7 +53,7 @@ impl Chain {
     }
 
     pub fn request<T: DeserializeOwned>(&self, method: &'static str, params: Value) -> T {
-        self.runtime.block_on(self.rpc.ask_for(Request::new(method, &params))).expect(method)
+        self.runtime.block_on(self.rpc.ask_for(Request::raw(method, &params))).expect(method)
     }
 
     pub fn control(&self, method: &'static str, params: Value) {
@@ -91,7 +91,7 @@ impl Chain {
 
     pub fn reverts(&self, from: Address, to: Address, call: impl SolCall) -> bool {
         let params = json!([{ "from": from, "to": to, "data": Bytes::from(call.abi_encode()) }, "latest"]);
-        let answer = self.runtime.block_on(self.rpc.ask_for::<Bytes>(Request::new("eth_call", &params)));
+        let answer = self.runtime.block_on(self.rpc.ask_for::<Bytes>(Request::raw("eth_call", &params)));
         matches!(answer, Err(ditto_chain::RpcError::Reverted(_)))
     }
 

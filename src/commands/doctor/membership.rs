@@ -3,16 +3,15 @@
 
 use std::sync::Arc;
 
-use alloy::primitives::{Address, B256, Bytes, U256};
+use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::attestation_center::AttestationCenter::taskDefinitionCall;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::{Request, Rpc, RpcError, SetError, SetReader, at, task_rule};
+use ditto_chain::{Rpc, RpcError, SetError, SetReader, at, task_rule};
 use ditto_core::doctor::Findings;
 use ditto_core::doctor::chain::Heads;
 use ditto_core::exact_ether;
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::operators::{Member, OperatorSet};
-use serde_json::json;
 
 use super::next_sets;
 use crate::commands::leaving::OblsView;
@@ -48,7 +47,7 @@ pub async fn examine(
     };
     let Ok(rpc) = Rpc::new(target, &config.chains[&target]) else { return false };
     let rpc = Arc::new(rpc);
-    let code = rpc.ask_for::<Bytes>(Request::new("eth_getCode", &json!([contracts.obls, at(head.hash)]))).await;
+    let code = rpc.code(contracts.obls, at(head.hash)).await;
     if code.is_ok_and(|code| code.is_empty()) {
         check_balance(findings, &rpc, keys, head.hash).await;
         findings.skip(SECTION, "registration", "needs the right `obls` in the chain's contracts");
@@ -248,8 +247,7 @@ fn report_waiting(findings: &mut Findings, found: &OBLS::operatorOfReturn) {
 
 async fn check_balance(findings: &mut Findings, rpc: &Rpc, keys: &Keys, block: B256) {
     let signer = keys.signer.address();
-    let request = Request::new("eth_getBalance", &json!([signer, at(block)]));
-    match rpc.ask_for::<U256>(request).await {
+    match rpc.balance(signer, at(block)).await {
         Err(error) => findings.warn(SECTION, "balance", error.to_string(), "Look at the node."),
         Ok(wei) => {
             let detail = format!("the signer {signer} has {} ether", exact_ether(wei));

@@ -1,9 +1,9 @@
 //! Checks that the stake on L1 gives this operator voting power, in networks where power follows stake.
 
-use alloy::primitives::{Address, B256, U64};
+use alloy::primitives::{Address, B256};
 use anyhow::Context;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::{Request, Rpc, RpcError};
+use ditto_chain::{Rpc, RpcError};
 use ditto_core::doctor::Findings;
 use ditto_core::doctor::chain::Heads;
 use ditto_core::onchain_config::{Deployer, Review, noticed_on_l1};
@@ -12,7 +12,6 @@ use ditto_stake::bindings::governance::AvsGovernance::slasherCall;
 use ditto_stake::bindings::handler::InternalTaskHandler::{isConvictedCall, oblsCall};
 use ditto_stake::convictions::{Conviction, challenges, convictions};
 use ditto_stake::{L1Block, L1State, add_barred, read_registered};
-use serde_json::json;
 
 use crate::commands::leaving::clock;
 use crate::commands::stake::next_step;
@@ -130,9 +129,9 @@ async fn check_l1(findings: &mut Findings, config: &OperatorConfig, stake: &Stak
             return None;
         }
     };
-    let found = rpc.ask_for::<U64>(Request::new("eth_chainId", &json!([]))).await;
+    let found = rpc.chain_id().await;
     let block = match found {
-        Ok(found) if found.to::<u64>() != chain => {
+        Ok(found) if found != chain => {
             findings.fail(SECTION, what, format!("its node is on chain {found}"), fix);
             return None;
         }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use alloy::primitives::{Address, U256};
 use anstream::println;
 use anyhow::Context;
-use ditto_chain::{Heads, Request, Rpc, SetError, SetReader};
+use ditto_chain::{Heads, LATEST, Rpc, SetError, SetReader};
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
 
@@ -85,7 +85,7 @@ impl ConsensusStatus {
         let target = config.network.target_chain;
         let chain = config.chains.get(&target).context("the target chain has no table")?;
         let rpc = Arc::new(Rpc::new(target, chain)?);
-        let balance = rpc.ask_for(Request::new("eth_getBalance", &json!([signer, "latest"]))).await?;
+        let balance = rpc.balance(signer, LATEST).await?;
         let controller = view.controller_of(signer).await?;
         let mut former = None;
         let mut registered_signer = None;

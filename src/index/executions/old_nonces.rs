@@ -2,12 +2,10 @@
 //! after that time then need not be read.
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, Bytes, U64, U256};
-use alloy::sol_types::SolCall;
+use alloy::primitives::{Address, U256};
 use ditto_chain::bindings::EntryPoint::getNonceCall;
-use ditto_chain::{Anchor, DatedBlock, Request, Rpc, RpcError, call_at};
+use ditto_chain::{Anchor, EthCall, Request, Rpc, RpcError, call_at};
 use futures::future::try_join_all;
-use serde_json::json;
 
 /// Each round trip divides the blocks into this many parts.
 const PARTS: u64 = 4;
@@ -56,15 +54,15 @@ impl OldNonces<'_> {
         if !has_lower || self.proved_sum(after, pin).await? < Some(nonce) {
             return Ok(None);
         }
-        Ok(Some(self.rpc.ask_for::<DatedBlock>(Request::block(after)).await?.timestamp))
+        Ok(Some(self.rpc.header(after.into()).await?.timestamp))
     }
 
     /// The number of operations up to an ancestor of the pin. `None` if the endpoint does not answer from that block's state.
     async fn proved_sum(&self, block: u64, pin: BlockNumHash) -> Result<Option<u64>, RpcError> {
         let read_key = |key: U256| async move {
-            let data = Bytes::from(getNonceCall { sender: self.account, key: key.wrapping_to() }.abi_encode());
-            let params = json!([{ "to": self.entry_point, "data": data }, U64::from(block)]);
-            self.rpc.ask_for::<U256>(Request::new("eth_call", &params).anchored(Anchor::Chain(pin))).await
+            let call =
+                EthCall::function(self.entry_point, &getNonceCall { sender: self.account, key: key.wrapping_to() });
+            self.rpc.ask_for::<U256>(Request::execute(&call, block.into()).anchored(Anchor::Chain(pin))).await
         };
         match try_join_all(self.keys.iter().copied().map(read_key)).await {
             Ok(nonces) => Ok(Some(nonces.iter().map(U256::wrapping_to::<u64>).fold(0, u64::saturating_add))),

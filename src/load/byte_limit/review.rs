@@ -1,12 +1,11 @@
 //! Reads what became of an overdue batch.
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, U64};
+use alloy::primitives::Address;
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::getNonceCall;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
-use ditto_chain::{Batcher, ContractsConfig, Head, LogFilter, Request, RpcError, batched_logs};
-use serde_json::json;
+use ditto_chain::{Batcher, ContractsConfig, Head, LogFilter, RpcError, batched_logs};
 
 use super::{Batch, Operation};
 
@@ -53,7 +52,6 @@ impl Review {
     }
 
     async fn nonce_at(&self, block: u64) -> Result<u64, RpcError> {
-        let request = Request::new("eth_getTransactionCount", &json!([self.aggregator, U64::from(block)]));
-        Ok(self.node.rpc().ask_for::<U64>(request).await?.to())
+        self.node.rpc().nonce(self.aggregator, block.into()).await
     }
 }

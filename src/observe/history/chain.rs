@@ -2,17 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use alloy::primitives::{B256, LogData, U64};
+use alloy::primitives::{B256, LogData};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::{UserOperationEvent, UserOperationRevertReason};
 use ditto_chain::bindings::attestation_center::AttestationCenter::{BatchCertified, TaskRejected};
-use ditto_chain::{
-    ContractsConfig, LogEntry, LogFilter, OperationFailure, OutcomeDecoder, Rejection, Request, Rpc, RpcError,
-};
+use ditto_chain::{ContractsConfig, LogEntry, LogFilter, OperationFailure, OutcomeDecoder, Rejection, Rpc, RpcError};
 use ditto_protocol::proposal::BatchId;
 use ditto_protocol::task::Occurrence;
 use futures::future::try_join_all;
-use serde_json::json;
 
 use super::{Event, Line};
 use ditto_workflow::dry_run::decode_revert;
@@ -103,8 +100,8 @@ pub async fn ask(contracts: &ContractsConfig, rpc: &Rpc, lines: &[Line]) -> Resu
         return Ok(Vec::new());
     }
     // Some nodes refuse to search beyond their latest block.
-    let head: U64 = rpc.ask_for(Request::new("eth_blockNumber", &json!([]))).await?;
-    let until = last.saturating_add(SEARCH_BLOCKS).min(head.to());
+    let head = rpc.block_number().await?;
+    let until = last.saturating_add(SEARCH_BLOCKS).min(head);
     let events = search(rpc, contracts, &hashes, until).await?;
     Ok(events.into_iter().map(|(_, event)| event).collect())
 }

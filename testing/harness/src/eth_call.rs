@@ -111,7 +111,7 @@ impl Node {
 
     /// The node's result.
     pub async fn there(&self, params: &Value) -> Result<Bytes, RpcError> {
-        self.rpc.ask_for(Request::new("eth_call", params).anchored(Anchor::Hash(self.hash))).await
+        self.rpc.ask_for(Request::raw("eth_call", params).anchored(Anchor::Hash(self.hash))).await
     }
 
     /// Runs the call locally and on the node. The results must be the same.

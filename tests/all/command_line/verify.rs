@@ -4,7 +4,7 @@ use std::process::Command;
 use std::sync::Arc;
 
 use alloy::primitives::U64;
-use ditto_chain::{Request, read_head};
+use ditto_chain::{LATEST, Request, read_head};
 use ditto_harness::settlement::{Chain, Rules, now_ms};
 use ditto_protocol::bls::Purpose;
 use ditto_protocol::clock::Slot;
@@ -39,7 +39,7 @@ async fn only_batches_from_this_releases_edition_can_be_different() {
     let mut network = Network { chain, directory: tempfile::tempdir().unwrap() };
     network.chain.contracts.registry = network.deploy("WorkflowRegistry", Vec::new()).await;
     let chain = &network.chain;
-    let head = read_head(&chain.rpc, Request::latest_block()).await.unwrap();
+    let head = read_head(&chain.rpc, Request::header(LATEST)).await.unwrap();
     let fork = chain.network.schedule().slot_at_ms(head.timestamp * 1_000).unwrap() + 10;
     // This release's edition lasts for one slot.
     let starts =

@@ -1,7 +1,7 @@
 //! A test's memory of earlier attempts, in place of the operators' records.
 
 use alloy::primitives::{B256, U256, keccak256};
-use ditto_chain::RpcError;
+use ditto_chain::{LATEST, RpcError};
 use ditto_evaluator::Evaluation;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
@@ -42,8 +42,7 @@ impl Attempts for AnvilAttempts<'_> {
     const CLOCK_JUMPS: bool = true;
 
     async fn last_empty(&self, workflow: WorkflowId) -> anyhow::Result<Option<Slot>> {
-        let value: U256 =
-            self.anvil.ask("eth_getStorageAt", json!([DEPLOYER, storage_key(workflow), "latest"])).await?;
+        let value: U256 = self.anvil.rpc.storage(DEPLOYER, storage_key(workflow).into(), LATEST).await?;
         Ok(Slot::try_from(value)?.checked_sub(1))
     }
 

@@ -7,12 +7,12 @@ use std::path::Path;
 use alloy::primitives::{Address, B256, Bytes, U256, address, b256, hex};
 use alloy::sol_types::{SolCall, SolValue};
 use anyhow::{Context, ensure};
-use ditto_chain::ContractsConfig;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::bindings::curators::DEPLOYER as CREATE2_PROXY;
 use ditto_chain::bindings::hook::DittoHook::{self, handoverCall};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::{ContractsConfig, LATEST};
 use ditto_protocol::clock::SlotSchedule;
 use serde_json::json;
 
@@ -84,7 +84,7 @@ pub(super) struct Deployment {
 /// Deploys whatever is missing. The EntryPoint comes from the npm packages of the project in `dir`.
 pub(super) async fn deploy_contracts(anvil: &Anvil, dir: &Path) -> anyhow::Result<Deployment> {
     // The deployer's storage has the block at which the deployment ended.
-    let mut first_block: U256 = anvil.ask("eth_getStorageAt", json!([DEPLOYER, U256::ZERO, "latest"])).await?;
+    let mut first_block = anvil.rpc.storage(DEPLOYER, U256::ZERO, LATEST).await?;
     if first_block.is_zero() {
         deploy(anvil, dir).await?;
         first_block = U256::from(anvil.mine().await?.number);
@@ -92,7 +92,7 @@ pub(super) async fn deploy_contracts(anvil: &Anvil, dir: &Path) -> anyhow::Resul
     }
     if !anvil.has_code(CENTER_CODE).await? {
         let center = Contract::Center.address();
-        let code: Bytes = anvil.ask("eth_getCode", json!([center, "latest"])).await?;
+        let code = anvil.rpc.code(center, LATEST).await?;
         anvil.tell("anvil_setCode", json!([CENTER_CODE, code])).await?;
         anvil.tell("anvil_setCode", json!([center, relay_code()])).await?;
     }
@@ -104,10 +104,8 @@ pub(super) async fn deploy_contracts(anvil: &Anvil, dir: &Path) -> anyhow::Resul
         registry: Contract::Registry.address(),
         entry_point: ENTRY_POINT,
     };
-    let genesis =
-        json!({ "to": contracts.attestation_center, "data": Bytes::from(AttestationCenter::genesisCall::SELECTOR) });
-    let genesis: U256 = anvil.ask("eth_call", json!([genesis, "latest"])).await?;
-    let schedule = SlotSchedule { genesis_seconds: genesis.try_into()?, slot_seconds: SLOT_SECONDS };
+    let genesis = anvil.rpc.view(contracts.attestation_center, &AttestationCenter::genesisCall {}, LATEST).await?;
+    let schedule = SlotSchedule { genesis_seconds: genesis, slot_seconds: SLOT_SECONDS };
     Ok(Deployment { contracts, schedule, first_block: first_block.try_into()? })
 }
 

@@ -278,7 +278,7 @@ impl Test<'_> {
         let receipt = anvil.send(Transaction::call(DRY_RUN_ORIGIN, attestation_center, handover)).await?;
         let transaction = receipt.transaction_hash;
         let mut decoder = OutcomeDecoder::default();
-        let mut logs = receipt.logs.iter().filter(|log| log.address == entry_point);
+        let mut logs = receipt.logs.iter().map(|log| &log.inner).filter(|log| log.address == entry_point);
         let executed = logs.find_map(|log| decoder.decode(log.topics(), &log.data.data));
         let executed = executed.with_context(|| format!("transaction {transaction} did not execute the operation"))?;
         if let Some(failure) = executed.failure {

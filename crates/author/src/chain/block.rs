@@ -1,13 +1,13 @@
 //! A block at which a run reads, with the rules by which operators price operations there.
 
 use alloy::primitives::{Address, B256, Bytes};
-use ditto_chain::{Request, Rpc, RpcError, StoragePrice};
+use ditto_chain::{Header, Request, Rpc, RpcError, StoragePrice};
 use ditto_protocol::Chain;
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::edition::{EDITION, EditionStarts, OutsideEdition};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::terms::Terms;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use serde_json::json;
 
 use crate::chain::read_error::ReadError;
@@ -16,21 +16,24 @@ use crate::chain::read_error::ReadError;
 const USUAL_BATCH_GAS: u64 = 16_000_000;
 
 /// The parts of a block that a run needs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
-#[serde(rename_all(deserialize = "camelCase"))]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct Block {
-    #[serde(deserialize_with = "alloy::serde::quantity::deserialize")]
     pub number: u64,
     pub hash: B256,
     /// Unix time, in seconds.
-    #[serde(deserialize_with = "alloy::serde::quantity::deserialize")]
     pub timestamp: u64,
     /// Wei per gas; `None` if the chain has no base fee.
-    #[serde(default, deserialize_with = "alloy::serde::quantity::opt::deserialize")]
     pub base_fee_per_gas: Option<u128>,
     /// Further costs of operations, by the rules of the network that executes on this chain.
     #[serde(skip)]
     pub rules: Rules,
+}
+
+impl From<Header> for Block {
+    fn from(header: Header) -> Self {
+        let Header { number, hash, timestamp, base_fee_per_gas, .. } = header;
+        Self { number, hash, timestamp, base_fee_per_gas, rules: Rules::default() }
+    }
 }
 
 /// The rules of a network that determine what an operation costs, and how long it takes.
@@ -149,8 +152,7 @@ impl Rules {
 
 /// The block with this number, with default rules.
 pub(super) async fn by_number(rpc: &Rpc, number: u64) -> Result<Block, ReadError> {
-    let block: Option<Block> = rpc.ask_for(Request::block(number)).await?;
-    block.ok_or(ReadError::MissingBlock(number))
+    rpc.find_header(number.into()).await?.map(Block::from).ok_or(ReadError::MissingBlock(number))
 }
 
 /// The time of a block, in Unix seconds.

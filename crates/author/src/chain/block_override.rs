@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use alloy::primitives::{B256, U64};
-use ditto_chain::{Host, Request, Rpc, RpcConfigError, RpcError, hosted};
+use alloy::primitives::{B256, U64, U256};
+use ditto_chain::{BlockOverrides, Host, Request, Rpc, RpcConfigError, RpcError, hosted};
 use futures::future::{BoxFuture, join_all};
 use parking_lot::Mutex;
 use serde::Deserialize;
@@ -47,24 +47,22 @@ impl BlockOverride {
         hosted(chain, Arc::new(Overriding { rpc, change: self })).map(Arc::new)
     }
 
-    /// An `eth_call` with these parameters, and the override.
-    pub(super) fn call(self, mut params: Vec<Value>) -> Request {
-        // The call, its block and its state overrides come first.
-        params.resize(3, json!({}));
-        params.push(match self {
-            Self::Time { time, .. } => json!({ "time": U64::from(time) }),
-            Self::ZeroBaseFee => json!({ "baseFeePerGas": U64::ZERO }),
-        });
-        Request::new("eth_call", &params.into())
+    pub(super) fn fields(self) -> BlockOverrides {
+        match self {
+            Self::Time { time, .. } => BlockOverrides { time: Some(time), ..BlockOverrides::default() },
+            Self::ZeroBaseFee => BlockOverrides { base_fee_per_gas: Some(U256::ZERO), ..BlockOverrides::default() },
+        }
     }
 }
 
 impl Overriding {
-    async fn reply(&self, JsonRpcRequest { id, method, params }: JsonRpcRequest) -> Value {
-        let request = match method.as_str() {
-            "eth_call" => self.change.call(params),
-            _ => Request::new(intern(method), &params.into()),
-        };
+    async fn reply(&self, JsonRpcRequest { id, method, mut params }: JsonRpcRequest) -> Value {
+        if method == "eth_call" {
+            // The call, its block and its state overrides come first.
+            params.resize(3, json!({}));
+            params.push(json!(self.change.fields()));
+        }
+        let request = Request::raw(intern(method), &params.into());
         let error = match self.rpc.ask_for::<Value>(request).await {
             Ok(mut result) => {
                 if let BlockOverride::Time { block, time } = self.change

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 
 use alloy::primitives::{Address, B256};
-use ditto_chain::Rpc;
+use ditto_chain::{LogFilter, Rpc};
 use ditto_protocol::task::{Occurrence, WorkflowId};
 use parking_lot::Mutex;
 
@@ -33,9 +33,9 @@ pub(super) enum Key {
     Spent { account: Address, workflow: WorkflowId },
     BlockBefore(u64),
     BlockAfter { chain: u64, second: u64 },
-    Events { chain: u64, filter: String },
-    Logs { filter: String, from: u64, to: u64, pages: usize },
-    FirstPage { filter: String, from: u64, to: u64 },
+    Events { chain: u64, filter: LogFilter },
+    Logs { filter: LogFilter, pages: usize },
+    FirstPage(LogFilter),
 }
 
 pub(crate) struct Cache {

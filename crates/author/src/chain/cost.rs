@@ -3,14 +3,13 @@
 use alloy::primitives::{Address, B256, Bytes, U256, address};
 use ditto_chain::bindings::EntryPoint;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
-use ditto_chain::{Request, Rpc, RpcError, StoragePrice, at};
+use ditto_chain::{Rpc, RpcError, StoragePrice, at};
 use ditto_evaluator::{Built, Code, Diagnostic, Join};
 use ditto_protocol::CertificateCost;
 use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::userop::UserOperation;
 use ditto_workflow::operation::{Draft, Prices};
 use ditto_workflow::with_margin;
-use serde_json::json;
 
 use crate::chain::block::{Block, Rules};
 use crate::model::amount::Amount;
@@ -50,8 +49,7 @@ pub(crate) async fn funds(
     account: Address,
 ) -> Result<(U256, U256), RpcError> {
     let request = EntryPoint::balanceOfCall { account };
-    let balance = Request::new("eth_getBalance", &json!([account, at(block)]));
-    futures::try_join!(rpc.call(entry_point, &request, block), rpc.ask_for(balance))
+    futures::try_join!(rpc.call(entry_point, &request, block), rpc.balance(account, at(block)))
 }
 
 /// Estimates the gas of a transfer from a grant that cannot be tried now.

@@ -10,14 +10,13 @@ use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::rpc::types::Log;
 use alloy::sol_types::{SolCall, SolError, SolEvent};
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
-use ditto_chain::{OperationFailure, OperationOutcome, OutcomeDecoder, Request, RpcError};
+use ditto_chain::{OperationFailure, OperationOutcome, OutcomeDecoder, Request, RpcError, Transaction};
 use ditto_evaluator::read_call_data;
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::task::{ConsentTerms, Occurrence, Share, WorkflowId};
 use ditto_protocol::userop::lane_of;
 use ditto_sandbox_api::Call;
-use serde::{Deserialize, Serialize};
-use serde_json::json;
+use serde::Serialize;
 
 use crate::chain::cache::{self, Key};
 use crate::chain::network::Network;
@@ -298,11 +297,11 @@ async fn inputs(network: &Network, mut hashes: Vec<B256>) -> (BTreeMap<B256, Byt
     let shared = cache::shared::<BTreeMap<B256, Bytes>>(network, Key::Inputs);
     let mut cached = shared.lock().await;
     let missing = Vec::from_iter(hashes.iter().copied().filter(|hash| !cached.contains_key(hash)));
-    let asked = missing.iter().map(|hash| Request::new("eth_getTransactionByHash", &json!([hash]))).collect();
+    let asked = missing.iter().map(|hash| Request::transaction(*hash)).collect();
     let answers = network.rpc.ask_all(asked).await;
     let mut failure = None;
     for (hash, answer) in missing.into_iter().zip(answers) {
-        match answer.map_err(ReadError::from).and_then(|json| parse_input(network.rpc.chain(), hash, json.get())) {
+        match input_of(hash, network.rpc.decode(Some(answer))) {
             Ok(input) => {
                 cached.insert(hash, input);
             }
@@ -319,19 +318,11 @@ pub(super) async fn input(network: &Network, hash: B256) -> Result<Bytes, ReadEr
     if let Some(input) = cached {
         return Ok(input);
     }
-    let answer = network.rpc.ask(Request::new("eth_getTransactionByHash", &json!([hash]))).await?;
-    parse_input(network.rpc.chain(), hash, answer.get())
+    input_of(hash, network.rpc.transaction(hash).await)
 }
 
-/// The input in an answer to `eth_getTransactionByHash`.
-fn parse_input(chain: u64, hash: B256, json: &str) -> Result<Bytes, ReadError> {
-    #[derive(Deserialize)]
-    struct Transaction {
-        input: Bytes,
-    }
-    let transaction: Option<Transaction> =
-        serde_json::from_str(json).map_err(|error| RpcError::shape(chain, error.to_string()))?;
-    Ok(transaction.ok_or(ReadError::MissingTransaction(hash))?.input)
+fn input_of(hash: B256, found: Result<Option<Transaction>, RpcError>) -> Result<Bytes, ReadError> {
+    Ok(found?.ok_or(ReadError::MissingTransaction(hash))?.input)
 }
 
 /// The outcome of the operation whose signature begins with this mark: the last one before it in the input.

@@ -3,7 +3,7 @@
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::{SolCall, SolError};
 use ditto_chain::bindings::registry::WorkflowRegistry::Workflow;
-use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_chain::{EthCall, Request, Rpc, RpcError, at};
 use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_sandbox_api::Call;
 use serde::Serialize;
@@ -199,7 +199,7 @@ pub(super) async fn read(rpc: &Rpc, block: B256, grant: &Grant) -> Result<Allowa
             Some(token) => {
                 word(rpc, Request::call(token, &balanceOfCall { account: wallet }.abi_encode(), block)).await
             }
-            None => rpc.ask_for(Request::new("eth_getBalance", &json!([wallet, at(block)]))).await,
+            None => rpc.balance(wallet, at(block)).await,
         }
     };
     let (has_manager, disabled, state, left, balance) = futures::try_join!(
@@ -234,9 +234,8 @@ pub(super) async fn has_manager(rpc: &Rpc, block: B256) -> Result<bool, RpcError
 
 /// Simulates a redemption, which tries the signature, every caveat and the wallet's present code.
 async fn redeem(rpc: &Rpc, block: B256, grant: &Grant, amount: U256) -> Result<GrantState, RpcError> {
-    let data = Bytes::from(grant.redemption(amount).abi_encode());
-    let call = json!([{ "from": grant.delegation.delegate, "to": MANAGER, "data": data }, at(block)]);
-    match rpc.ask_for::<Bytes>(Request::new("eth_call", &call)).await {
+    let call = EthCall::function(MANAGER, &grant.redemption(amount)).sent_by(grant.delegation.delegate);
+    match rpc.execute(&call, at(block)).await {
         Ok(_) => Ok(GrantState::Active),
         Err(RpcError::Reverted(data)) => Ok(GrantState::after_revert(&data)),
         Err(error) => Err(error),

@@ -5,9 +5,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use alloy::primitives::{Address, Bytes, U256};
-use alloy::sol_types::SolEvent;
 use anyhow::Context;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::{CursorRecorded, isSpentCall};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::isSpentCall;
 use ditto_chain::{Request, Rpc, RpcError};
 use ditto_evaluator::{
     AtSlot, Executed, Execution, History, Position, Trailer, Unknown, Window, Windows, suspending_reverts,
@@ -21,7 +20,6 @@ use ditto_sandbox_api::Event;
 use ditto_workflow::registry::triggers::{Condition, EventFilter};
 use ditto_workflow::registry::{Publication, REVERTS, Workflow};
 use futures::lock::Mutex;
-use serde_json::json;
 
 use crate::chain::block::{self, Block};
 use crate::chain::cache::Cache;
@@ -281,9 +279,8 @@ impl History for Before<'_> {
             let earliest = self.pin_times(pin.chain_id).at(execution.slot.saturating_sub(EARLIER_TRAILERS));
             let from = self.chains.first_after(pin, earliest).await?;
             let end = self.chains.first_after(pin, rules.valid_until(rules.last_attempt(execution.slot))).await?;
-            let topics = [CursorRecorded::SIGNATURE_HASH, account.into_word()];
             let modules = self.chains.modules().await?;
-            let filter = json!({ "address": modules, "topics": topics });
+            let filter = operation_logs::trailers(&modules, account);
             let found = if let Ok(found) = logs::cached(network, &filter, from..=end.saturating_sub(1), 0).await {
                 found.logs.clone()
             } else {

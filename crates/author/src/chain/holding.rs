@@ -5,12 +5,11 @@ use std::sync::Arc;
 
 use alloy::primitives::Bytes;
 use alloy::rpc::types::Log;
-use ditto_chain::{Request, Rpc, RpcError};
+use ditto_chain::{LogFilter, Request, Rpc, RpcError};
 use ditto_evaluator::{Code, Diagnostic};
 use ditto_sandbox_api::event::{Event, first_events};
 use ditto_workflow::registry::triggers::{Condition, EventFilter, Trigger};
 use serde::Serialize;
-use serde_json::json;
 
 use crate::chain::block::Block;
 use crate::chain::logs::{Found, logs};
@@ -156,11 +155,9 @@ pub(crate) fn as_event(chain_id: u64, log: &Log) -> Event {
     }
 }
 
-/// An event trigger in the form of `eth_getLogs`.
-pub(crate) fn filter(event: &EventFilter) -> serde_json::Value {
-    let mut topics = vec![json!([event.signature])];
-    topics.extend(event.topics.iter().map(|values| if values.is_empty() { json!(null) } else { json!(values) }));
-    json!({ "address": event.emitter, "topics": topics })
+/// The logs that match an event trigger.
+pub(crate) fn filter(event: &EventFilter) -> LogFilter {
+    event.topics.iter().cloned().fold(LogFilter::new([event.emitter]).topic([event.signature]), LogFilter::topic)
 }
 
 /// The logs of the last blocks, as many as a few requests return.

@@ -14,11 +14,10 @@ use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::registry::WorkflowRegistry::{
     Workflow, WorkflowPublished, countCall, isCancelledCall, workflowOfCall,
 };
-use ditto_chain::{Request, Rpc, RpcError};
+use ditto_chain::{LogFilter, Request, Rpc, RpcError};
 use ditto_protocol::task::WorkflowId;
 use futures::FutureExt;
 use serde_json::value::RawValue;
-use serde_json::{Value, json};
 
 use crate::chain::block::Block;
 use crate::chain::cache::{self, Key};
@@ -51,9 +50,9 @@ pub(crate) async fn publications(
     account: Address,
 ) -> anyhow::Result<Vec<Publication>> {
     let blocks = || first_block..=block.number;
-    let own = json!([WorkflowPublished::SIGNATURE_HASH, null, account.into_word()]);
+    let own = publication_logs(registry).any_topic().topic([account.into_word()]);
     let (count, at_once) =
-        futures::join!(rpc.call(registry, &countCall {}, block.hash), events(rpc, registry, &own, blocks(), 0));
+        futures::join!(rpc.call(registry, &countCall {}, block.hash), events(rpc, &own, blocks(), 0));
     let count = count.context("the registry does not answer")?;
     if count == 0 {
         return Ok(Vec::new());
@@ -63,10 +62,8 @@ pub(crate) async fn publications(
         // The endpoint does not search all blocks at once.
         Err(_) => match registry_scan::ids(rpc, registry, block.hash, account, count).await {
             Ok(ids) => {
-                let (all, recent) = futures::join!(
-                    read_ids(rpc, registry, block, first_block, &ids),
-                    events(rpc, registry, &own, blocks(), 1)
-                );
+                let (all, recent) =
+                    futures::join!(read_ids(rpc, registry, block, first_block, &ids), events(rpc, &own, blocks(), 1));
                 // The logs only add exact blocks.
                 let recent = recent.unwrap_or_default().by_id;
                 let dated = |one: Publication| Publication {
@@ -76,15 +73,15 @@ pub(crate) async fn publications(
                 return Ok(all?.into_iter().map(dated).collect());
             }
             // Paging through the logs reports its own error.
-            Err(_) => events(rpc, registry, &own, blocks(), MAX_REQUESTS).await?,
+            Err(_) => events(rpc, &own, blocks(), MAX_REQUESTS).await?,
         },
     };
     let samples = samples(count);
-    let topics = json!([WorkflowPublished::SIGNATURE_HASH, Vec::from_iter(samples.iter().copied().map(topic))]);
+    let filter = publication_logs(registry).topic(samples.iter().copied().map(topic));
     let logged = Vec::from_iter(found.keys().copied());
     let (sampled, mut cancelled) = futures::try_join!(
         // Only the blocks of the first search: a sample from an earlier one would hide a gap.
-        events(rpc, registry, &topics, from..=block.number, MAX_REQUESTS),
+        events(rpc, &filter, from..=block.number, MAX_REQUESTS),
         are_cancelled(rpc, registry, block, &logged)
     )?;
     let gaps = gaps(&samples, |id| sampled.by_id.contains_key(&id));
@@ -164,15 +161,13 @@ fn gaps(samples: &[WorkflowId], has_log: impl Fn(WorkflowId) -> bool) -> Vec<Ran
     between.chain(samples.iter().filter(|id| !has_log(**id)).map(|id| *id..id.saturating_add(1))).collect()
 }
 
-async fn events(
-    rpc: &Rpc,
-    registry: Address,
-    topics: &Value,
-    blocks: RangeInclusive<u64>,
-    pages: usize,
-) -> anyhow::Result<Events> {
+fn publication_logs(registry: Address) -> LogFilter {
+    LogFilter::new([registry]).topic([WorkflowPublished::SIGNATURE_HASH])
+}
+
+async fn events(rpc: &Rpc, filter: &LogFilter, blocks: RangeInclusive<u64>, pages: usize) -> anyhow::Result<Events> {
     let (first, last) = blocks.into_inner();
-    let found = match logs(rpc, &json!({ "address": registry, "topics": topics }), (first, last), pages).await {
+    let found = match logs(rpc, filter, (first, last), pages).await {
         Err(error) if error.is_pruned() && pages > 0 => return Ok(Events { from: last + 1, ..Events::default() }),
         found => found.context("the endpoint does not return the registry's events")?,
     };

@@ -3,10 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use alloy::primitives::{Bytes, U256};
-use ditto_chain::{Request, Rpc, RpcError, at};
+use alloy::primitives::{Bytes, U256, bytes};
+use ditto_chain::{EthCall, LATEST, Request, Rpc, RpcError, StateOverrides, at};
 use ditto_evaluator::{Code, Diagnostic};
-use serde_json::json;
 
 use crate::chain::block::Block;
 use crate::chain::block_override::BlockOverride;
@@ -15,7 +14,7 @@ use crate::model::due;
 use crate::model::units::date;
 
 /// Creation code that returns `block.timestamp`.
-const TIME_PROBE: &str = "0x4260005260206000f3";
+const TIME_PROBE: Bytes = bytes!("4260005260206000f3");
 
 /// If `target` is a future time, moves the chains there, and says what a run then sees.
 pub(crate) async fn advance(
@@ -30,12 +29,17 @@ pub(crate) async fn advance(
     let mut remarks = Vec::new();
     for (&chain, block) in blocks.iter_mut().filter(|(_, block)| block.timestamp < time) {
         let rpc = chains[&chain].clone();
-        if rpc.ask_for::<Block>(Request::latest_block()).await?.timestamp > time {
+        if rpc.header(LATEST).await?.timestamp > time {
             // A development chain can be ahead of the clock.
             continue;
         }
         let later = BlockOverride::Time { block: block.hash, time };
-        let probe = later.call(vec![json!({ "data": TIME_PROBE }), at(block.hash)]);
+        let probe = Request::execute_in(
+            &EthCall::creation(TIME_PROBE),
+            at(block.hash),
+            &StateOverrides::default(),
+            later.fields(),
+        );
         if shows_time(&rpc, probe, time).await? {
             chains.insert(chain, later.apply_to(rpc)?);
             block.timestamp = time;

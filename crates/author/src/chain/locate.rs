@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use alloy::primitives::{Address, U64};
+use alloy::primitives::Address;
 use anyhow::{Context, bail};
 use clap::Args;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
-use ditto_chain::{ChainConfig, ContractsConfig, Request, Rpc, RpcUrl};
+use ditto_chain::{ChainConfig, ContractsConfig, Rpc, RpcUrl};
 use ditto_core::address::parse_address;
 use ditto_core::config::{Layers, OPERATOR_FLAG_VARIABLES};
 use ditto_core::onchain_config::announced_changes;
@@ -100,8 +100,8 @@ impl NetworkFlags {
             bail!("there is no endpoint for chain {chain}: give `--node-url URL`");
         }
         let rpc = Arc::new(nodes::client(chain, &table)?);
-        let found = rpc.ask_for::<U64>(Request::new("eth_chainId", &json!([]))).await;
-        let found: u64 = found.context("the endpoint cannot be reached; name another one with `--node-url`")?.to();
+        let found = rpc.chain_id().await;
+        let found = found.context("the endpoint cannot be reached; name another one with `--node-url`")?;
         if found != chain {
             bail!("the endpoint is on chain {found}, the network's workflows execute on chain {chain}");
         }

@@ -35,7 +35,7 @@ pub(crate) mod network;
 pub(crate) mod nodes;
 pub(crate) mod numbering;
 pub(crate) mod open_grants;
-mod operation_logs;
+pub(crate) mod operation_logs;
 pub(crate) mod operator;
 pub(crate) mod outdated;
 pub(crate) mod owed;

@@ -6,13 +6,11 @@ use std::collections::BTreeMap;
 use alloy::primitives::{Address, B256, I256, U256};
 use alloy::rpc::types::Log;
 use alloy::sol_types::{SolCall, SolEvent};
-use ditto_chain::Request;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_chain::{Receipt, Request};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox_api::Call;
-use serde::Deserialize;
-use serde_json::json;
 
 use crate::chain::cache::{self, Key};
 use crate::chain::executions::{self, Ended, Execution, calls, locate};
@@ -143,12 +141,8 @@ pub(super) async fn in_transaction(
     occurrence: Occurrence,
     hash: B256,
 ) -> Result<Moved, ReadError> {
-    #[derive(Deserialize)]
-    struct Receipt {
-        logs: Vec<Log>,
-    }
     let read = async {
-        let receipt = network.rpc.ask_for::<Receipt>(Request::new("eth_getTransactionReceipt", &json!([hash])));
+        let receipt = network.rpc.ask_for::<Receipt>(Request::receipt(hash));
         let (input, receipt) = futures::join!(executions::input(network, hash), receipt);
         decode(network.contracts.entry_point, session, occurrence, &input?, &receipt?.logs)
             .ok_or(ReadError::MissingOperation(hash))

@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 use std::str::FromStr;
 use std::sync::Arc;
 
-use alloy::primitives::{B256, U64};
+use alloy::eips::BlockId;
+use alloy::primitives::B256;
 use anyhow::{Context, bail};
-use ditto_chain::{CallsAt, ChainConfig, ContractsConfig, Request, Rpc, RpcConfigError, RpcLimits, block_at};
+use ditto_chain::{CallsAt, ChainConfig, ContractsConfig, LATEST, Rpc, RpcConfigError, RpcLimits, block_at};
 use serde_json::json;
 
 use crate::chain::block::Block;
@@ -53,8 +54,7 @@ pub(crate) fn source_client(chains: &BTreeMap<u64, ChainConfig>, flags: &[RpcFla
 
 /// The number of a chain's last finalized block.
 pub(crate) async fn finalized(rpc: &Rpc) -> anyhow::Result<u64> {
-    let block: Block = rpc.ask_for(Request::new("eth_getBlockByNumber", &json!(["finalized", false]))).await?;
-    Ok(block.number)
+    Ok(rpc.header(BlockId::finalized()).await?.number)
 }
 
 impl RpcFlag {
@@ -180,11 +180,11 @@ pub(crate) async fn connect(manifest: &Manifest) -> anyhow::Result<BTreeMap<u64,
         let mut chain = chain.clone();
         chain.evm.calls = CallsAt::Auto;
         let rpc = Arc::new(client(*id, &chain)?);
-        let found = rpc.ask_for::<U64>(Request::new("eth_chainId", &json!([]))).await.with_context(|| {
+        let found = rpc.chain_id().await.with_context(|| {
             let flag = if *id == target { "--rpc URL".to_owned() } else { format!("--rpc {id}=URL") };
             format!("chain {id} cannot be reached; name another endpoint with `{flag}`")
         })?;
-        if found.to::<u64>() != *id {
+        if found != *id {
             bail!("the endpoint for chain {id} is on chain {found}");
         }
         nodes.insert(*id, rpc);
@@ -223,17 +223,17 @@ pub(crate) async fn blocks(
     Ok(found)
 }
 
-pub(crate) async fn block(rpc: &Rpc, at: At) -> anyhow::Result<Block> {
+pub(crate) async fn block(rpc: &Rpc, wanted: At) -> anyhow::Result<Block> {
     let chain = rpc.chain();
-    let (method, which, named) = match at {
-        At::Latest => ("eth_getBlockByNumber", json!("latest"), "a newest block".to_owned()),
-        At::Number(number) => ("eth_getBlockByNumber", json!(format!("0x{number:x}")), format!("block {number}")),
-        At::Hash(hash) => ("eth_getBlockByHash", json!(hash), format!("block {hash}")),
+    let (which, named) = match wanted {
+        At::Latest => (LATEST, "a newest block".to_owned()),
+        At::Number(number) => (number.into(), format!("block {number}")),
+        At::Hash(hash) => (BlockId::hash(hash), format!("block {hash}")),
         At::Time(seconds) => {
             return at_time(rpc, seconds).await?.with_context(|| format!("chain {chain} began later than that"));
         }
     };
-    let found: Option<Block> = rpc.ask_for(Request::new(method, &json!([which, false]))).await?;
+    let found = rpc.find_header(which).await?.map(Block::from);
     found.with_context(|| format!("the endpoint of chain {chain} does not have {named}"))
 }
 

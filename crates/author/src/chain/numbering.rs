@@ -8,10 +8,9 @@ use alloy::sol_types::{SolEvent, SolValue};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{Budget, Limits, SessionLimited, spentOfCall};
 use ditto_chain::{Rpc, RpcError};
 use futures::future::try_join_all;
-use serde_json::json;
 
 use crate::chain::block::Block;
-use crate::chain::logs::logs;
+use crate::chain::logs::{logs, of_session};
 use crate::chain::network::Network;
 use crate::chain::session_id::SessionId;
 use crate::model::limits::daily::Spending;
@@ -101,8 +100,8 @@ async fn read_counters(
     // Spending without a budget: that was removed today, or the session was revoked.
     let is_orphan = |counter: &Counter| counter.spent && counter.subject.is_none();
     if counters.iter().any(is_orphan) {
-        let topics = [SessionLimited::SIGNATURE_HASH, session.account.into_word(), session.session_key.into_word()];
-        let filter = json!({ "address": contracts.validator_module, "topics": topics });
+        let module = contracts.validator_module;
+        let filter = of_session(&[module], &[SessionLimited::SIGNATURE_HASH], session.account, session.session_key);
         // If the search fails, the counters stay unexplained, which causes the warning.
         let found =
             logs(rpc, &filter, (*first_block, block.number), MAX_REQUESTS).await.map_or_default(|found| found.logs);

@@ -8,10 +8,10 @@ use alloy::primitives::{Address, U256};
 use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
-use ditto_chain::{OutcomeDecoder, RpcError, page_blocks};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorded;
+use ditto_chain::{LogFilter, OutcomeDecoder, RpcError, page_blocks};
 use ditto_protocol::task::Occurrence;
 use ditto_protocol::userop::nonce_keys;
-use serde_json::{Value, json};
 
 use crate::chain::block::timestamp;
 use crate::chain::network::Network;
@@ -30,8 +30,21 @@ pub(super) struct OperationLogs {
     pub failure: Option<ReadError>,
 }
 
-pub(super) fn filter(network: &Network, account: Address) -> Value {
-    json!({ "address": network.contracts.entry_point, "topics": [OutcomeDecoder::EVENTS, null, account.into_word()] })
+pub(super) fn filter(network: &Network, account: Address) -> LogFilter {
+    LogFilter::new([network.contracts.entry_point])
+        .topic(OutcomeDecoder::EVENTS)
+        .any_topic()
+        .topic([account.into_word()])
+}
+
+/// The EntryPoint's last event for each of an account's operations.
+pub(crate) fn results(entry_point: Address, account: Address) -> LogFilter {
+    LogFilter::new([entry_point]).topic([UserOperationEvent::SIGNATURE_HASH]).any_topic().topic([account.into_word()])
+}
+
+/// The records of an account's runs.
+pub(super) fn trailers(modules: &[Address], account: Address) -> LogFilter {
+    LogFilter::new(modules.to_vec()).topic([CursorRecorded::SIGNATURE_HASH]).topic([account.into_word()])
 }
 
 /// The nonce keys that an occurrence's operation may have.
@@ -54,7 +67,7 @@ pub(super) async fn find(network: &Network, account: Address, operations: &[Occu
 
 struct Search<'a> {
     network: &'a Network,
-    filter: Value,
+    filter: LogFilter,
     /// By block, because pages may overlap.
     logs: BTreeMap<Option<u64>, Vec<Log>>,
     /// The operations from this block on are found.
@@ -128,7 +141,7 @@ impl Search<'_> {
 
 impl OperationLogs {
     /// The logs of another filter in the same blocks.
-    pub(super) async fn in_same_blocks(&self, network: &Network, filter: &Value) -> Result<Vec<Log>, RpcError> {
+    pub(super) async fn in_same_blocks(&self, network: &Network, filter: &LogFilter) -> Result<Vec<Log>, RpcError> {
         let blocks = Vec::from_iter(self.logs.iter().filter_map(|log| log.block_number));
         let mut rest = &blocks[..];
         let mut found = Vec::new();

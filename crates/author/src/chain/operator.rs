@@ -3,16 +3,14 @@
 
 use std::time::Duration;
 
-use alloy::primitives::{Address, Bytes, U256};
-use alloy::sol_types::SolCall;
+use alloy::primitives::{Address, U256};
 use anyhow::{Context, bail};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::spentCall;
-use ditto_chain::{Request, RpcError};
+use ditto_chain::{LATEST, RpcError};
 use ditto_evaluator::{Code, Diagnostic};
 use ditto_protocol::task::{Region, Share, WorkflowId};
 use ditto_workflow::history::recent::Run;
 use serde::Deserialize;
-use serde_json::json;
 
 use crate::chain::http::{Endpoint, Response};
 use crate::chain::network::Network;
@@ -92,11 +90,7 @@ async fn is_uncounted(network: &Network, account: Address, id: WorkflowId, run: 
     let number = |share: Share| (U256::from(id) << 64) | U256::from(share.code(run.slot));
     let call =
         spentCall { accounts: vec![account; 2], sessionNonces: [Share::Discarded, Share::Idle].map(number).into() };
-    let request =
-        json!([{ "to": network.contracts.validator_module, "data": Bytes::from(call.abi_encode()) }, "latest"]);
-    let answer: Bytes = network.rpc.ask_for(Request::new("eth_call", &request)).await?;
-    let spent = spentCall::abi_decode_returns(&answer);
-    Ok(spent.map_err(|error| RpcError::shape(network.rpc.chain(), error.to_string()))?.contains(&true))
+    Ok(network.rpc.view(network.contracts.validator_module, &call, LATEST).await?.contains(&true))
 }
 
 /// Operators publish only the names of checks, because their reasons can contain private addresses.

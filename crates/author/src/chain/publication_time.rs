@@ -1,12 +1,10 @@
 //! Finds out when a workflow was published, which the registry does not store.
 
-use alloy::primitives::{B256, Bytes, U64, U256};
 use alloy::sol_types::{SolCall, SolEvent};
 use ditto_chain::bindings::registry::WorkflowRegistry::{WorkflowPublished, countCall, workflowOfCall};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::enabledAtCall;
-use ditto_chain::{Request, RpcError};
+use ditto_chain::{EthCall, LogFilter, RpcError};
 use ditto_protocol::task::WorkflowId;
-use serde_json::{Value, json};
 
 use crate::chain::block::timestamp;
 use crate::chain::cache::{self, Key};
@@ -24,9 +22,8 @@ pub(crate) async fn exact(network: &Network, id: WorkflowId) -> Result<u64, Read
     cache::once(network, Key::Published(id), Box::pin(search(network, id))).await
 }
 
-pub(super) fn filter(network: &Network, id: WorkflowId) -> Value {
-    let topics = [WorkflowPublished::SIGNATURE_HASH, B256::from(U256::from(id))];
-    json!({ "address": network.contracts.registry, "topics": topics })
+pub(super) fn filter(network: &Network, id: WorkflowId) -> LogFilter {
+    logs::of_workflow(network, WorkflowPublished::SIGNATURE_HASH, id)
 }
 
 /// Tries several searches, the cheapest first. The error is that of the last one.
@@ -68,12 +65,12 @@ pub(super) async fn session_opened(network: &Network, id: WorkflowId) -> Result<
 
 /// The block in which the registry's count reached the id, by bisection of old state.
 async fn first_counted(network: &Network, id: WorkflowId) -> Result<u64, RpcError> {
-    let call = json!({ "to": network.contracts.registry, "data": Bytes::from(countCall::SELECTOR) });
+    let call = EthCall::function(network.contracts.registry, &countCall {});
     let mut low = network.first_block;
     let mut high = network.block.number;
     while low < high {
         let middle = low.midpoint(high);
-        let count: Bytes = network.rpc.ask_for(Request::new("eth_call", &json!([call, U64::from(middle)]))).await?;
+        let count = network.rpc.execute(&call, middle.into()).await?;
         // Before the registry's deployment, the answer is empty.
         if countCall::abi_decode_returns(&count).is_ok_and(|count| count >= id) {
             high = middle;

@@ -1,11 +1,10 @@
 //! Finds out when a workflow was published or cancelled, if that was in the last minutes. Earlier times make no
 //! difference: no operation from before can be in flight any more.
 
-use alloy::primitives::{B256, U256};
+use alloy::primitives::B256;
 use alloy::rpc::types::Log;
 use ditto_chain::Rpc;
 use ditto_protocol::task::WorkflowId;
-use serde_json::json;
 
 use crate::chain::block::timestamp;
 use crate::chain::logs;
@@ -20,9 +19,9 @@ const MAX_REQUESTS: usize = 16;
 /// The time of a workflow's last event of this kind in the registry, in Unix seconds. `None` if it is not
 /// recent.
 pub(crate) async fn event(network: &Network, signature: B256, id: WorkflowId) -> anyhow::Result<Option<u64>> {
-    let Network { rpc, contracts, block, first_block, .. } = network;
+    let Network { rpc, block, first_block, .. } = network;
     let from = block.number.saturating_sub(BLOCKS).max(*first_block).min(block.number);
-    let filter = json!({ "address": contracts.registry, "topics": [signature, B256::from(U256::from(id))] });
+    let filter = logs::of_workflow(network, signature, id);
     let found = logs::cached(network, &filter, from..=block.number, MAX_REQUESTS).await?;
     let Some(log) = found.logs.last() else { return Ok(None) };
     Ok(Some(time_of_log(rpc, log).await?))

@@ -5,9 +5,8 @@ use std::ops::Range;
 
 use alloy::primitives::{Address, B256, Bytes};
 use alloy::sol_types::SolConstructor;
-use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_chain::{EthCall, Request, Rpc, RpcError, at};
 use ditto_protocol::task::WorkflowId;
-use serde_json::json;
 
 use crate::chain::read_error::ReadError;
 
@@ -60,7 +59,7 @@ impl Scan<'_> {
         let arguments =
             RegistryScan::constructorCall { registry: self.registry, search, wanted, first: page.start, end: page.end };
         let data = Bytes::from([&RegistryScan::BYTECODE[..], &arguments.abi_encode()].concat());
-        Request::new("eth_call", &json!([{ "data": data }, at(block)]))
+        Request::execute(&EthCall::creation(data), at(block))
     }
 }
 

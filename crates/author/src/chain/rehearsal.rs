@@ -4,14 +4,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use alloy::primitives::{Address, B256, Bytes, I256, U64, U256, b256};
+use alloy::primitives::{Address, B256, Bytes, I256, Log, U256, b256};
 use alloy::sol_types::{SolCall, SolValue};
 use ditto_chain::bindings::item_meter::ItemMeter;
-use ditto_chain::{DRY_RUN_ORIGIN, Request, Rpc, RpcError, at};
+use ditto_chain::{BlockOverrides, DRY_RUN_ORIGIN, EthCall, Rpc, RpcError, Simulated, Simulation, StateOverrides, at};
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::account;
-use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde::Serialize;
 
 use crate::model::amount::Amount;
 use crate::model::erc20::{balanceOfCall, decimalsCall, symbolCall};
@@ -66,30 +65,6 @@ pub(crate) struct SentCall {
     pub call: Call,
 }
 
-/// Result of a simulated call.
-#[derive(Clone, Debug, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct Simulated {
-    status: U64,
-    /// Return data or revert data.
-    #[serde(default)]
-    pub return_data: Bytes,
-    /// Emitted logs.
-    #[serde(default)]
-    pub logs: Vec<Log>,
-    #[serde(default)]
-    error: Option<Value>,
-}
-
-#[derive(Clone, Debug, Deserialize)]
-pub(crate) struct Log {
-    /// The contract that emitted it.
-    pub address: Address,
-    pub topics: Vec<B256>,
-    /// The parameters that are not indexed.
-    pub data: Bytes,
-}
-
 /// A change of the account's balance in one token.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct Change {
@@ -116,24 +91,9 @@ pub(crate) async fn units(rpc: &Rpc, block: B256, tokens: &[Address]) -> BTreeMa
     futures::future::join_all(requests).await.into_iter().flatten().collect()
 }
 
-impl Simulated {
-    /// Whether the call succeeded.
-    #[must_use]
-    pub(crate) fn works(&self) -> bool {
-        self.status == U64::from(1)
-    }
-
-    /// The result of a successful call of this function.
-    fn returned<C: SolCall>(&self) -> Option<C::Return> {
-        if self.works() { C::abi_decode_returns(&self.return_data).ok() } else { None }
-    }
-
-    /// The revert data. Some endpoints return it only inside the error.
-    #[must_use]
-    pub(crate) fn reason(&self) -> Bytes {
-        let text = self.error.as_ref().and_then(|error| error.get("data")?.as_str()?.parse::<Bytes>().ok());
-        if self.return_data.is_empty() { text.unwrap_or_default() } else { self.return_data.clone() }
-    }
+/// The result of a successful call of this function.
+fn returned<C: SolCall>(result: &Simulated) -> Option<C::Return> {
+    if result.works() { C::abi_decode_returns(&result.return_data).ok() } else { None }
 }
 
 impl Change {
@@ -161,7 +121,7 @@ pub(crate) async fn simulate(
     seconds: u64,
     calls: &[SentCall],
 ) -> Result<Vec<Simulated>, RpcError> {
-    simulate_with_overrides(rpc, block, seconds, calls, json!({})).await
+    simulate_with_overrides(rpc, block, seconds, calls, StateOverrides::default()).await
 }
 
 async fn simulate_with_overrides(
@@ -169,27 +129,16 @@ async fn simulate_with_overrides(
     block: B256,
     seconds: u64,
     calls: &[SentCall],
-    overrides: Value,
+    state: StateOverrides,
 ) -> Result<Vec<Simulated>, RpcError> {
-    #[derive(Deserialize)]
-    struct Block {
-        calls: Vec<Simulated>,
-    }
-    let call = |made: &SentCall| {
-        let to = Address::from(made.call.to);
-        let value = U256::from_be_bytes(made.call.value);
-        json!({ "from": made.from, "to": to, "value": value, "input": alloy::hex::encode_prefixed(&made.call.data) })
-    };
-    let calls: Vec<Value> = calls.iter().map(call).collect();
-    let count = calls.len();
-    let step = json!({ "blockOverrides": { "time": U64::from(seconds) }, "stateOverrides": overrides, "calls": calls });
-    let asked = json!([{ "blockStateCalls": [step], "traceTransfers": true, "validation": false }, at(block)]);
-    let blocks: Vec<Block> = rpc.ask_for(Request::new("eth_simulateV1", &asked)).await?;
-    let results = blocks.into_iter().next().map_or_default(|block| block.calls);
-    if results.len() == count {
-        return Ok(results);
-    }
-    Err(RpcError::shape(rpc.chain(), format!("eth_simulateV1 gave {} results for {count} calls", results.len())))
+    let calls = calls.iter().map(|made| eth_call(made.from, &made.call)).collect();
+    let changed = BlockOverrides { time: Some(seconds), ..BlockOverrides::default() };
+    rpc.simulate(&Simulation { calls, state, block: changed, is_strict: false }, at(block)).await
+}
+
+/// A script's call, made by this address.
+pub(crate) fn eth_call(from: Address, call: &Call) -> EthCall {
+    EthCall::new(call.to.into(), call.data.clone()).sent_by(from).with_value(U256::from_be_bytes(call.value))
 }
 
 impl Rehearsal<'_> {
@@ -207,7 +156,7 @@ impl Rehearsal<'_> {
         let execution = Call { to: meter.into(), value: [0; 32], data: self.execution().abi_encode() };
         let sent = |call: &Call| SentCall { from: DRY_RUN_ORIGIN, call: call.clone() };
         let all = Vec::from_iter(before.iter().chain([&execution]).chain(after).map(sent));
-        let overrides = json!({ meter.to_string(): { "code": ItemMeter::DEPLOYED_BYTECODE } });
+        let overrides = StateOverrides::default().with_code(meter, &ItemMeter::DEPLOYED_BYTECODE);
         let mut results = simulate_with_overrides(self.rpc, self.block, seconds, &all, overrides).await?;
         let after = results.split_off(before.len() + 1);
         let executed = results.remove(before.len());
@@ -270,14 +219,14 @@ impl Rehearsal<'_> {
         let after = Vec::from_iter(tokens.iter().map(balance));
         let Rehearsed { before, after, .. } = self.between(seconds, &before, &after).await?;
         for ((token, [old, decimals, symbol]), new) in tokens.into_iter().zip(before.as_chunks::<3>().0).zip(&after) {
-            if let Some(old) = old.returned::<balanceOfCall>()
-                && let Some(new) = new.returned::<balanceOfCall>()
+            if let Some(old) = returned::<balanceOfCall>(old)
+                && let Some(new) = returned::<balanceOfCall>(new)
                 && new != old
             {
                 changes.push(Change {
                     token: Some(token),
-                    symbol: symbol.returned::<symbolCall>().and_then(|text| plain(&text)),
-                    decimals: decimals.returned::<decimalsCall>().unwrap_or_default(),
+                    symbol: returned::<symbolCall>(symbol).and_then(|text| plain(&text)),
+                    decimals: returned::<decimalsCall>(decimals).unwrap_or_default(),
                     change: I256::from_raw(new.wrapping_sub(old)),
                 });
             }
@@ -294,8 +243,9 @@ fn ether_change(logs: &[Log], account: Address) -> I256 {
 
 /// The amount that a transfer adds to the account or takes from it.
 fn moved(log: &Log, account: Address) -> I256 {
-    let [TRANSFER, from, to] = log.topics.as_slice() else { return I256::ZERO };
-    let amount = U256::try_from_be_slice(&log.data).and_then(|amount| I256::try_from(amount).ok()).unwrap_or_default();
+    let [TRANSFER, from, to] = log.topics() else { return I256::ZERO };
+    let amount =
+        U256::try_from_be_slice(&log.data.data).and_then(|amount| I256::try_from(amount).ok()).unwrap_or_default();
     let mine = account.into_word();
     match (*from == mine, *to == mine) {
         (true, false) => -amount,
@@ -343,10 +293,12 @@ mod tests {
     #[test]
     fn ether_counts_once_whichever_address_reports_it() {
         let account = Address::with_last_byte(1);
-        let payment = |emitter: &Address| Log {
-            address: *emitter,
-            topics: vec![TRANSFER, account.into_word(), B256::with_last_byte(2)],
-            data: U256::from(5).to_be_bytes::<32>().into(),
+        let payment = |emitter: &Address| {
+            Log::new_unchecked(
+                *emitter,
+                vec![TRANSFER, account.into_word(), B256::with_last_byte(2)],
+                U256::from(5).to_be_bytes::<32>().into(),
+            )
         };
         let token = Address::with_last_byte(3);
         for emitters in [[TRACED_ETHER, token], [LOGGED_ETHER, token], [TRACED_ETHER, LOGGED_ETHER]] {
@@ -358,10 +310,12 @@ mod tests {
     fn a_transfer_counts_for_sender_and_recipient() {
         let mine = Address::with_last_byte(1);
         let other = Address::with_last_byte(2);
-        let log = |from: Address, to: Address| Log {
-            address: TRACED_ETHER,
-            topics: vec![TRANSFER, from.into_word(), to.into_word()],
-            data: U256::from(5).to_be_bytes::<32>().into(),
+        let log = |from: Address, to: Address| {
+            Log::new_unchecked(
+                TRACED_ETHER,
+                vec![TRANSFER, from.into_word(), to.into_word()],
+                U256::from(5).to_be_bytes::<32>().into(),
+            )
         };
         let moved = |from, to| moved(&log(from, to), mine).to_string();
         assert_eq!(

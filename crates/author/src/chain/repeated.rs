@@ -12,16 +12,15 @@ use alloy::rpc::types::Log;
 use alloy::sol_types::{SolCall, SolEvent};
 use anyhow::{Context, ensure};
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
-use ditto_chain::{Intent, Request, block_at, page_blocks};
+use ditto_chain::{Intent, LogFilter, Request, Transaction, block_at, page_blocks};
 use ditto_protocol::userop::{handleOpsCall, lane_of};
 use futures::{StreamExt, TryStreamExt, stream};
-use serde::Deserialize;
-use serde_json::{Value, json};
 
 use crate::chain::index::MAX_REQUESTS;
 use crate::chain::logs::logs;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
+use crate::chain::operation_logs;
 use crate::chain::pruning::omits_logs;
 use crate::model::amount::Amount;
 
@@ -36,22 +35,13 @@ alloy::sol! {
     event Deposited(address indexed account, uint256 totalDeposit);
 }
 
-#[derive(Deserialize)]
-struct Transaction {
-    hash: B256,
-    value: U256,
-    input: Bytes,
-}
-
-impl Transaction {
-    /// Whether it is this call, or has a wallet such as a Safe make it. A wallet's input contains the data, and the value as a word.
-    fn makes(&self, call: &Intent) -> bool {
-        if self.input == call.data {
-            return self.value == call.value;
-        }
-        let contains = |part: &[u8]| part.is_empty() || self.input.windows(part.len()).any(|window| window == part);
-        contains(&call.data) && contains(&call.value.to_be_bytes::<32>())
+/// Whether it is this call, or has a wallet such as a Safe make it. A wallet's input contains the data, and the value as a word.
+fn makes(sent: &Transaction, call: &Intent) -> bool {
+    if sent.input == call.data {
+        return sent.value == call.value;
     }
+    let contains = |part: &[u8]| part.is_empty() || sent.input.windows(part.len()).any(|window| window == part);
+    contains(&call.data) && contains(&call.value.to_be_bytes::<32>())
 }
 
 /// A deposit for the account's gas. The EntryPoint ignores the appended `purpose`, which distinguishes equal deposits
@@ -74,14 +64,17 @@ pub(crate) async fn earlier_deposit(
 ) -> anyhow::Result<Option<B256>> {
     let search = async {
         let window = window(network).await?;
-        let mut deposits = events(network, json!([Deposited::SIGNATURE_HASH, account.into_word()]), &window).await?;
+        let filter = LogFilter::new([network.contracts.entry_point])
+            .topic([Deposited::SIGNATURE_HASH])
+            .topic([account.into_word()]);
+        let mut deposits = events(network, filter, &window).await?;
         if !deposits.is_empty() {
             // An account that pays from its balance deposits in every operation.
             let operations: BTreeSet<_> =
                 operations(network, account, &window).await?.iter().map(|log| log.transaction_hash).collect();
             deposits.retain(|log| !operations.contains(&log.transaction_hash));
         }
-        find(network, &deposits, |transaction| transaction.makes(intent)).await
+        find(network, &deposits, |transaction| makes(transaction, intent)).await
     };
     search.await.context(UNKNOWN)
 }
@@ -119,13 +112,12 @@ async fn window(network: &Network) -> anyhow::Result<RangeInclusive<u64>> {
 }
 
 async fn operations(network: &Network, account: Address, window: &RangeInclusive<u64>) -> anyhow::Result<Vec<Log>> {
-    events(network, json!([UserOperationEvent::SIGNATURE_HASH, null, account.into_word()]), window).await
+    events(network, operation_logs::results(network.contracts.entry_point, account), window).await
 }
 
-async fn events(network: &Network, topics: Value, window: &RangeInclusive<u64>) -> anyhow::Result<Vec<Log>> {
+async fn events(network: &Network, filter: LogFilter, window: &RangeInclusive<u64>) -> anyhow::Result<Vec<Log>> {
     let first = *window.start();
     let last = *window.end();
-    let filter = json!({ "address": network.contracts.entry_point, "topics": topics });
     let mut found = logs(&network.rpc, &filter, (first, last), 1).await?;
     // The first page shows whether the search can finish.
     if found.from > first && (found.from - first) / page_blocks(&network.rpc) < MAX_REQUESTS as u64 {
@@ -138,8 +130,9 @@ async fn events(network: &Network, topics: Value, window: &RangeInclusive<u64>) 
 async fn find(network: &Network, logs: &[Log], matches: impl Fn(&Transaction) -> bool) -> anyhow::Result<Option<B256>> {
     // By position, because an endpoint's index of hashes can be late or pruned.
     let fetch = |log: &Log| {
-        let position = json!([log.block_hash, format!("{:#x}", log.transaction_index.unwrap_or_default())]);
-        network.rpc.ask_for::<Transaction>(Request::new("eth_getTransactionByBlockHashAndIndex", &position))
+        let request =
+            Request::transaction_at(log.block_hash.unwrap_or_default(), log.transaction_index.unwrap_or_default());
+        network.rpc.ask_for::<Transaction>(request)
     };
     let mut transactions = stream::iter(logs.iter().rev()).map(fetch).buffered(CONCURRENCY);
     while let Some(transaction) = transactions.try_next().await? {
@@ -173,9 +166,9 @@ mod tests {
         let in_batch = (to, value, U256::from(data.len()), data.clone()).abi_encode_packed();
         for (value, input) in [(value, data), (U256::ZERO, as_arguments.into()), (U256::ZERO, in_batch.into())] {
             let transaction = Transaction { hash: B256::ZERO, value, input };
-            assert!(transaction.makes(&made));
-            assert!(!transaction.makes(&deposit_of(7_001, 3)));
-            assert!(!transaction.makes(&deposit_of(7_000, 4)));
+            assert!(makes(transaction, &made));
+            assert!(!makes(transaction, &deposit_of(7_001, 3)));
+            assert!(!makes(transaction, &deposit_of(7_000, 4)));
         }
     }
 
@@ -185,7 +178,7 @@ mod tests {
         let Intent { to, value, data, .. } = plain(7_000);
         let input = (to, value, data).abi_encode_params().into();
         let by_safe = Transaction { hash: B256::ZERO, value: U256::ZERO, input };
-        assert!(by_safe.makes(&plain(7_000)));
-        assert!(!by_safe.makes(&plain(7_001)));
+        assert!(makes(by_safe, &plain(7_000)));
+        assert!(!makes(by_safe, &plain(7_001)));
     }
 }

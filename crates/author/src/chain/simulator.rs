@@ -5,20 +5,19 @@
 
 use std::sync::Arc;
 
-use alloy::primitives::{Address, B256, Bytes, U64, U256, address, keccak256};
+use alloy::primitives::{Address, B256, Bytes, U256, address, keccak256};
 use alloy::sol_types::{SolCall, SolValue};
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::bindings::dry_run::DryRun;
 use ditto_chain::bindings::item_meter::ItemMeter;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, isInitializedCall};
-use ditto_chain::{Anchor, ContractsConfig, Request, Rpc, RpcError, StoragePrice, at};
+use ditto_chain::{Anchor, ContractsConfig, EthCall, Request, Rpc, RpcError, StateOverrides, StoragePrice, at};
 use ditto_evaluator::Simulator;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::task::Task;
 use ditto_protocol::userop::lane_key;
 use ditto_workflow::policy::{Breach, Policy};
 use ditto_workflow::{Metered, Trial};
-use serde_json::{Value, json};
 
 use crate::chain::block::Block;
 use crate::chain::daily_budgets;
@@ -50,7 +49,7 @@ pub(crate) struct Assumed<'a> {
     pub policy: Arc<Policy>,
     pub limits: Limits,
     /// The overrides for validation; `None` if the account or the module cannot validate an operation here.
-    pub session: Option<Value>,
+    pub session: Option<StateOverrides>,
 }
 
 /// The overrides that open a session with these limits. `None` if the account has not installed the module.
@@ -60,7 +59,7 @@ pub(crate) async fn open_session(
     module: Address,
     session: SessionId,
     limits: &Limits,
-) -> anyhow::Result<Option<Value>> {
+) -> anyhow::Result<Option<StateOverrides>> {
     let SessionId { account, session_key: key } = session;
     let installed = isInitializedCall { account };
     let (is_installed, wallet, is_detached, budgets) = futures::join!(
@@ -74,7 +73,7 @@ pub(crate) async fn open_session(
     }
     let entry = |mapping: u8, outer: B256| {
         let inner = keccak256((outer, U256::from(mapping)).abi_encode());
-        keccak256((account, inner).abi_encode()).to_string()
+        keccak256((account, inner).abi_encode())
     };
     let mut grant = U256::ZERO;
     grant.set_bit(ENABLED, true);
@@ -86,19 +85,16 @@ pub(crate) async fn open_session(
         // An earlier module puts a STOP before the limits.
         None => (module, SPENDINGS_IN_MODULE, [vec![0], limits.abi_encode()].concat()),
     };
-    let mut overrides = json!({
-        module.to_string(): { "stateDiff": {
-            entry(GRANTS, key.into_word()): B256::from(grant),
-            entry(LIMITS, key.into_word()): LIMITS_STORE.into_word(),
-        } },
-        LIMITS_STORE.to_string(): { "code": Bytes::from(stored) },
+    let mut overrides = StateOverrides::default()
+        .with_storage(module, entry(GRANTS, key.into_word()), grant)
+        .with_storage(module, entry(LIMITS, key.into_word()), LIMITS_STORE.into_word())
+        .with_code(LIMITS_STORE, &stored.into())
         // Creating its account would count as the operation's gas.
-        BENEFICIARY.to_string(): { "balance": U256::ONE },
-        account.to_string(): { "balance": U256::from(u128::MAX) },
-    });
+        .with_balance(BENEFICIARY, U256::ONE)
+        .with_balance(account, U256::from(u128::MAX));
     for (_, number) in limits.budgets.iter().zip(1_u8..).filter(|(budget, _)| !budget.maxPerDay.is_zero()) {
         let id: U256 = (U256::from_be_slice(key.as_slice()) << 8) | U256::from(number);
-        overrides[keeper.to_string()]["stateDiff"][entry(spendings, id.into())] = json!(B256::ZERO);
+        overrides = overrides.with_storage(keeper, entry(spendings, id.into()), B256::ZERO);
     }
     Ok(Some(overrides))
 }
@@ -110,14 +106,12 @@ impl Assumed<'_> {
         to: Address,
         code: &Bytes,
         call: &C,
-        mut overrides: Value,
+        overrides: StateOverrides,
     ) -> Result<C::Return, RpcError> {
-        overrides[to.to_string()] = json!({ "code": code });
-        let gas = U64::from(self.block.rules.storage.trial_gas());
-        let call = json!({ "from": ditto_chain::DRY_RUN_ORIGIN, "to": to, "data": Bytes::from(call.abi_encode()), "gas": gas });
-        let request = Request::new("eth_call", &json!([call, at(self.block.hash), overrides]));
-        let answer: Bytes = self.rpc.ask_for(request.anchored(Anchor::Hash(self.block.hash))).await?;
-        C::abi_decode_returns(&answer).map_err(|error| RpcError::shape(self.rpc.chain(), error.to_string()))
+        let Block { hash, rules, .. } = *self.block;
+        let call = EthCall::function(to, call).sent_by(ditto_chain::DRY_RUN_ORIGIN).with_gas(rules.storage.trial_gas());
+        let request = Request::execute_with(&call, at(hash), &overrides.with_code(to, code));
+        self.rpc.returned::<C>(to, self.rpc.ask(request.anchored(Anchor::Hash(hash))).await)
     }
 
     /// The answer to a call with one question. The contracts return fewer answers when their gas runs low.
@@ -132,7 +126,7 @@ impl Simulator for Assumed<'_> {
         let question = DryRun::Question { account, sessionKey: key, nonceKey: lane_key(module, lane).to() };
         let call = DryRun::standingCall { entryPoint: entry_point, module, questions: vec![question] };
         // The assumed limits decide whether operations end with a call that charges the budgets.
-        let session = self.session.clone().unwrap_or_else(|| json!({}));
+        let session = self.session.clone().unwrap_or_default();
         let mut standing = self.only(self.call(hook, &DryRun::DEPLOYED_BYTECODE, &call, session).await?)?;
         standing.known = true;
         standing.session.sessionKey = key;
@@ -157,7 +151,8 @@ impl Simulator for Assumed<'_> {
         let execution = CallMeter::Execution { account, callData: call_data.clone(), gasCap: U256::from(gas) };
         let call = CallMeter::meterCall { executions: vec![execution] };
         let entry_point = self.contracts.entry_point;
-        let tried = self.only(self.call(entry_point, &CallMeter::DEPLOYED_BYTECODE, &call, json!({})).await?)?;
+        let tried =
+            self.only(self.call(entry_point, &CallMeter::DEPLOYED_BYTECODE, &call, StateOverrides::default()).await?)?;
         let trial =
             if tried.ok { Trial::Works { gas: tried.gasUsed.saturating_to() } } else { Trial::Fails(tried.reason) };
         Ok(Metered { trial, enough_gas: None })
@@ -168,7 +163,7 @@ impl Simulator for Assumed<'_> {
         account: Address,
         call: &ItemMeter::tryItemsCall,
     ) -> Result<Vec<ItemMeter::Outcome>, RpcError> {
-        self.call(account, &ItemMeter::DEPLOYED_BYTECODE, call, json!({})).await
+        self.call(account, &ItemMeter::DEPLOYED_BYTECODE, call, StateOverrides::default()).await
     }
 
     async fn dry_run(&self, task: &Task) -> Result<Trial, RpcError> {

@@ -1,16 +1,14 @@
 //! The paymaster of a workflow's operations: its deposit, and whether it pays for a run.
 
 use alloy::primitives::aliases::U48;
-use alloy::primitives::{Address, B256, Bytes, U64, U256};
+use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::EntryPoint;
-use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_chain::{EthCall, Rpc, RpcError, at};
 use ditto_protocol::paymaster::validatePaymasterUserOpCall;
 use ditto_protocol::userop::UserOperation;
 use serde::Serialize;
-use serde_json::json;
 
-use crate::chain::block::Block;
 use crate::chain::owners::optional;
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
@@ -73,8 +71,8 @@ pub(crate) async fn refusal(
     };
     let data = Bytes::from(request.abi_encode());
     let validate = async |gas: u64| {
-        let call = json!({ "from": entry_point, "to": paymaster.address, "data": data, "gas": U64::from(gas) });
-        rpc.ask_for::<Bytes>(Request::new("eth_call", &json!([call, at(block)]))).await
+        let call = EthCall::new(paymaster.address, data.clone()).sent_by(entry_point).with_gas(gas);
+        rpc.execute(&call, at(block)).await
     };
     let answer = match validate(AMPLE_GAS).await {
         Ok(answer) => answer,
@@ -84,7 +82,7 @@ pub(crate) async fn refusal(
     let Ok(answer) = validatePaymasterUserOpCall::abi_decode_returns(&answer) else {
         return Ok(Some("it does not answer like a paymaster of EntryPoint v0.7".into()));
     };
-    let header: Block = rpc.ask_for(Request::new("eth_getBlockByHash", &json!([block, false]))).await?;
+    let header = rpc.header(at(block)).await?;
     if let Some(reason) = invalidity(answer.validationData, header.timestamp) {
         return Ok(Some(reason));
     }

@@ -10,7 +10,7 @@ use ditto_workflow::registry::triggers::EventFilter;
 use crate::chain::cache::{self, Key};
 use crate::chain::network::Network;
 use crate::chain::read_error::ReadError;
-use crate::chain::{block_search, holding, logs, pruning};
+use crate::chain::{block_search, holding, pruning};
 
 /// A day of the fastest chains, in pages of 1,000 blocks.
 const MAX_PAGES: usize = 512;
@@ -53,7 +53,7 @@ pub(super) struct TriggerLogs {
 impl Search<'_> {
     /// The logs since a block, as far as the endpoint serves them. Earlier ones may be included.
     pub(super) async fn since(&self, from: u64) -> TriggerLogs {
-        let key = Key::Events { chain: self.rpc.chain(), filter: holding::filter(self.event).to_string() };
+        let key = Key::Events { chain: self.rpc.chain(), filter: holding::filter(self.event) };
         let shared = cache::shared::<Searched>(self.network, key);
         let mut searched = shared.lock().await;
         let reached = searched.from.unwrap_or(self.head + 1);
@@ -69,7 +69,7 @@ impl Search<'_> {
 
     async fn extend(&self, searched: &mut Searched, from: u64, to: u64) -> Result<(), ReadError> {
         let Self { network, rpc, event, head, horizon } = *self;
-        let filter = logs::parse(rpc, &holding::filter(event), from..=to)?;
+        let filter = holding::filter(event).in_blocks(from..=to);
         let anchor = rpc.log_anchor(head).await?;
         if let Ok((_, logs)) = rpc.newest_logs(anchor, &filter, 0).await {
             searched.logs.splice(..0, logs);

@@ -1,9 +1,8 @@
 //! Detects an account's type, and whether operators can act for it.
 
 use alloy::primitives::{Address, B256, Bytes, U256, address};
-use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_chain::{Rpc, RpcError, at};
 use ditto_evaluator::{Code, Diagnostic, Join};
-use serde_json::json;
 
 use crate::chain::owners::optional;
 use crate::model::manifest::KeyError;
@@ -187,7 +186,7 @@ pub(crate) fn detached() -> Diagnostic {
 }
 
 pub(crate) async fn code(rpc: &Rpc, address: Address, block: B256) -> Result<Bytes, RpcError> {
-    rpc.ask_for(Request::new("eth_getCode", &json!([address, at(block)]))).await
+    rpc.code(address, at(block)).await
 }
 
 #[cfg(test)]

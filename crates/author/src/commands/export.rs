@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
-use alloy::primitives::{Address, Bytes, U256};
+use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolError;
 use anyhow::{Context, ensure};
 use ditto_chain::bindings::registry::WorkflowRegistry::DeploymentFailed;
-use ditto_chain::{Request, Rpc, RpcError};
+use ditto_chain::{LATEST, Rpc, RpcError};
 use ditto_sandbox_api::Call;
 use ditto_tx::safe::Batch;
 use ditto_tx::sender::Intent;
@@ -41,7 +41,7 @@ pub(crate) struct Origin {
 /// # Errors
 /// When a call would revert, or the latest block cannot be read.
 pub async fn simulate(rpc: &Rpc, from: Address, calls: &[Intent]) -> anyhow::Result<()> {
-    let head: alloy::rpc::types::Header = rpc.ask_for(Request::latest_block()).await?;
+    let head = rpc.header(LATEST).await?;
     let sent = |call: &Intent| SentCall {
         from,
         call: Call { to: call.to.into(), value: call.value.to_be_bytes(), data: call.data.to_vec() },
@@ -68,13 +68,12 @@ pub async fn simulate(rpc: &Rpc, from: Address, calls: &[Intent]) -> anyhow::Res
 
 /// The sender's next nonce, unless it is a contract. A pending transaction is not counted: it may be an earlier copy.
 pub(crate) async fn next_nonce(rpc: &Rpc, from: Address) -> Result<Option<U256>, RpcError> {
-    let params = json!([from, "latest"]);
-    let code: Bytes = rpc.ask_for(Request::new("eth_getCode", &params)).await?;
+    let code = rpc.code(from, LATEST).await?;
     // An EIP-7702 delegation is the only code with this prefix.
     if !code.is_empty() && !code.starts_with(&[0xef, 0x01]) {
         return Ok(None);
     }
-    rpc.ask_for(Request::new("eth_getTransactionCount", &params)).await.map(Some)
+    Ok(Some(U256::from(rpc.nonce(from, LATEST).await?)))
 }
 
 async fn write_unsigned(

@@ -6,7 +6,7 @@
 use alloy::primitives::{Address, U256};
 use anyhow::Context;
 use clap::Args;
-use ditto_chain::{Request, Rpc, at};
+use ditto_chain::{Rpc, at};
 use ditto_core::address::parse_address;
 use ditto_core::terminal::WARNING;
 use serde_json::{Value, json};
@@ -74,8 +74,7 @@ pub(crate) async fn withdraw(options: &WithdrawOptions) -> anyhow::Result<()> {
 
 /// Reports that there is no deposit, and how to withdraw the account's or vault's own ether.
 async fn without_deposit(flags: &OwnerFlags, rpc: &Rpc, block: &Block, account: Address) -> anyhow::Result<()> {
-    let request = Request::new("eth_getBalance", &json!([account, at(block.hash)]));
-    let balance: U256 = rpc.ask_for(request).await.context("cannot fetch the account's balance")?;
+    let balance = rpc.balance(account, at(block.hash)).await.context("cannot fetch the account's balance")?;
     let is_vault = entry_point_of(rpc, account, block.hash).await?.is_some();
     let next = own_balance_advice(account, balance, is_vault);
     if flags.json {

@@ -20,7 +20,7 @@ use std::sync::Arc;
 
 use alloy::primitives::Bytes;
 use anyhow::Context;
-use ditto_chain::RpcError;
+use ditto_chain::{Header, RpcError};
 use ditto_evaluator::Diagnostic;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -28,7 +28,6 @@ use serde_json::{Value, json};
 
 use self::channel::Channel;
 use self::description::Description;
-use crate::chain::block::Block;
 use crate::chain::cache::Cache;
 use crate::model::amount::Amount;
 use crate::model::grant::{Grant, MANAGER};
@@ -42,7 +41,7 @@ struct Request {
     parameters: Value,
     /// For the actions that read the chain.
     network: Option<Value>,
-    block: Option<Block>,
+    block: Option<Header>,
 }
 
 /// Answers a request, and returns the last line of the exchange: the result or the error.
@@ -85,7 +84,7 @@ async fn act(request: &str, channel: Arc<Channel>) -> anyhow::Result<Value> {
     }
     let description: Description = read("network", &network.unwrap_or_default())?;
     let prices = action == "list";
-    let network = description.open(block.context("the request has no block")?, prices, channel).await?;
+    let network = description.open(block.context("the request has no block")?.into(), prices, channel).await?;
     let _cache = Cache::open(&network);
     Ok(match action.as_str() {
         "publish" => json!(publish::plan(&network, &description, read("", &parameters)?).await?),

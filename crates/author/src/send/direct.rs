@@ -1,10 +1,9 @@
 //! Makes an account's calls without an operation.
 
 use alloy::primitives::{Address, B256, Bytes, U256};
-use ditto_chain::{Intent, Request, Rpc, RpcError, at};
+use ditto_chain::{EthCall, Intent, Rpc, RpcError, at};
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::account;
-use serde_json::json;
 
 use crate::chain::network::Network;
 use crate::chain::owners;
@@ -18,7 +17,7 @@ pub(crate) async fn call_from(
     data: &Bytes,
     block: B256,
 ) -> Result<Bytes, RpcError> {
-    rpc.ask_for(Request::new("eth_call", &json!([{ "from": from, "to": to, "data": data }, at(block)]))).await
+    rpc.execute(&EthCall::new(to, data.clone()).sent_by(from), at(block)).await
 }
 
 /// The sender and the transactions that make an account's calls without an operation: one of the owner of a

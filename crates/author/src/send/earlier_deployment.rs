@@ -7,18 +7,16 @@
 
 use std::collections::BTreeMap;
 
-use alloy::primitives::{Address, B256, Bytes};
+use alloy::primitives::{Address, B256};
 use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
-use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowPublished;
-use ditto_chain::{ContractsConfig, OutcomeDecoder, Request, Rpc, RpcError};
+use ditto_chain::{ContractsConfig, LogFilter, OutcomeDecoder, Request, Rpc, RpcError, Transaction};
 use ditto_workflow::registry::options::Successes;
-use serde::Deserialize;
-use serde_json::json;
 
 use crate::chain::block::Block;
 use crate::chain::logs::logs;
+use crate::chain::operation_logs;
 use crate::send::onchain::Lookup;
 
 /// The number of transactions that are read at the same time.
@@ -37,7 +35,8 @@ pub(crate) async fn successes(
 ) -> Result<Successes, RpcError> {
     let Lookup { account, session_key, .. } = *lookup;
     let ask = async |filter| logs(rpc, &filter, (0, block.number), 0).await.map(|found| found.logs);
-    let published = json!({ "topics": [WorkflowPublished::SIGNATURE_HASH, null, account.into_word()] });
+    let published =
+        LogFilter::default().topic([WorkflowPublished::SIGNATURE_HASH]).any_topic().topic([account.into_word()]);
     let elsewhere = ask(published).await?.into_iter().any(|log| {
         let event = WorkflowPublished::decode_log(&log.inner);
         log.address() != contracts.registry && event.is_ok_and(|event| event.workflow.sessionKey == session_key)
@@ -45,10 +44,7 @@ pub(crate) async fn successes(
     if !elsewhere {
         return Ok(Successes::default());
     }
-    let executed = json!({
-        "address": contracts.entry_point,
-        "topics": [UserOperationEvent::SIGNATURE_HASH, null, account.into_word()],
-    });
+    let executed = operation_logs::results(contracts.entry_point, account);
     let mut by_transaction: BTreeMap<B256, Vec<Log>> = BTreeMap::new();
     for log in ask(executed).await? {
         by_transaction.entry(log.transaction_hash.unwrap_or_default()).or_default().push(log);
@@ -56,10 +52,8 @@ pub(crate) async fn successes(
     let mut found = Successes::default();
     let all: Vec<(B256, Vec<Log>)> = by_transaction.into_iter().collect();
     for chunk in all.chunks(CONCURRENCY) {
-        let requests = chunk.iter().map(|(hash, _)| Request::new("eth_getTransactionByHash", &json!([hash]))).collect();
-        for ((_, events), answer) in chunk.iter().zip(rpc.ask_all(requests).await) {
-            let transaction: Transaction =
-                serde_json::from_str(answer?.get()).map_err(|error| RpcError::shape(rpc.chain(), error.to_string()))?;
+        let requests = chunk.iter().map(|(hash, _)| Request::transaction(*hash)).collect();
+        for ((_, events), transaction) in chunk.iter().zip(rpc.ask_for_all::<Transaction>(requests).await?) {
             let count = count_successes(&transaction.input, account, session_key, events);
             found.count += count;
             if count > 0 {
@@ -70,18 +64,12 @@ pub(crate) async fn successes(
     Ok(found)
 }
 
-#[derive(Deserialize)]
-struct Transaction {
-    input: Bytes,
-}
-
 /// The time of a log's block in Unix seconds. Not all endpoints include it in the log.
 async fn block_time(rpc: &Rpc, log: &Log) -> Result<u64, RpcError> {
     if let Some(timestamp) = log.block_timestamp.filter(|timestamp| *timestamp != 0) {
         return Ok(timestamp);
     }
-    let block: alloy::rpc::types::Header = rpc.ask_for(Request::block(log.block_number.unwrap_or_default())).await?;
-    Ok(block.timestamp)
+    Ok(rpc.header(log.block_number.unwrap_or_default().into()).await?.timestamp)
 }
 
 /// The number of a transaction's operations that succeeded under a session. An operation's part of the input reaches

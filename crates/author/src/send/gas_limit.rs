@@ -3,13 +3,10 @@
 //! Such a transaction must still fit a block, so it cannot have the usual margin. It may also need more than an
 //! endpoint estimates: geth stops at 50 million gas.
 
-use alloy::primitives::{B256, U64};
 use alloy::sol_types::{SolCall, SolError};
 use ditto_chain::bindings::registry::WorkflowRegistry::{DeploymentFailed, publishCodeCall, publishPolicyCall};
-use ditto_chain::{Intent, Request, Rpc, RpcError, StoragePrice};
+use ditto_chain::{EthCall, Header, Intent, LATEST, Rpc, RpcError, StoragePrice};
 use ditto_protocol::network::NetworkConfig;
-use serde::Deserialize;
-use serde_json::json;
 
 use crate::model::units::grouped;
 
@@ -45,23 +42,13 @@ pub(crate) enum UploadError {
     Rpc(#[from] RpcError),
 }
 
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Head {
-    hash: B256,
-    gas_limit: U64,
-}
-
-impl Head {
-    fn room(&self) -> u64 {
-        let limit: u64 = self.gas_limit.to();
-        limit - limit / LIMIT_DRIFT
-    }
+fn room_after(head: &Header) -> u64 {
+    head.gas_limit - head.gas_limit / LIMIT_DRIFT
 }
 
 /// The highest gas limit with which a transaction fits the next blocks.
 pub(crate) async fn block_room(rpc: &Rpc) -> Result<u64, RpcError> {
-    Ok(rpc.ask_for::<Head>(Request::latest_block()).await?.room())
+    Ok(room_after(&rpc.header(LATEST).await?))
 }
 
 /// The gas of one byte of new state under Glamsterdam.
@@ -76,7 +63,7 @@ pub(crate) async fn large_upload_limit(rpc: &Rpc, intent: &Intent) -> Result<Opt
     if intent.data.len() <= SMALL_BYTES || !selectors.iter().any(|selector| intent.data.starts_with(selector)) {
         return Ok(None);
     }
-    let head: Head = rpc.ask_for(Request::latest_block()).await?;
+    let head = rpc.header(LATEST).await?;
     let storage = match rpc.storage_price(head.hash).await {
         // A wallet's endpoint may lack state overrides.
         Err(RpcError::Node { .. } | RpcError::Shape { .. }) => return Ok(None),
@@ -86,13 +73,12 @@ pub(crate) async fn large_upload_limit(rpc: &Rpc, intent: &Intent) -> Result<Opt
     if !storage.is_dear() || computed <= NetworkConfig::TRANSACTION_GAS {
         return Ok(None);
     }
-    let room = head.room();
+    let room = room_after(&head);
     if computed > room {
         return Err(UploadError::ExceedsBlock { what: intent.what.clone(), gas: computed, room });
     }
-    let request = Request::new("eth_estimateGas", &json!([{ "to": intent.to, "data": intent.data }]));
-    match rpc.ask_for::<U64>(request).await {
-        Ok(estimate) => Ok(Some(estimate.to::<u64>().clamp(computed, room))),
+    match rpc.estimate_gas(&EthCall::new(intent.to, intent.data.clone()), None).await {
+        Ok(estimate) => Ok(Some(estimate.clamp(computed, room))),
         // Beyond the endpoint's gas cap, the registry cannot create a chunk.
         Err(RpcError::Reverted(data)) if data.is_empty() || data.starts_with(&DeploymentFailed::SELECTOR) => {
             Ok(Some(computed))

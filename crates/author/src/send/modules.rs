@@ -3,10 +3,9 @@
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::{SolCall, SolValue};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::isInitializedCall;
-use ditto_chain::{Request, RpcError, at};
+use ditto_chain::{RpcError, at};
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::account::executeCall;
-use serde_json::json;
 
 use crate::chain::network::Network;
 use crate::chain::owners::optional;
@@ -54,7 +53,7 @@ pub(crate) async fn is_initialized(network: &Network, account: Address) -> Resul
 }
 
 pub(crate) async fn storage(network: &Network, account: Address, slot: U256) -> Result<U256, RpcError> {
-    network.rpc.ask_for(Request::new("eth_getStorageAt", &json!([account, slot, at(network.block.hash)]))).await
+    network.rpc.storage(account, slot, at(network.block.hash)).await
 }
 
 /// The creation code of DittoAccount, for addresses that have no code to install a validator in.

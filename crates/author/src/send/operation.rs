@@ -10,20 +10,19 @@
 
 mod outcome;
 
-use alloy::primitives::{Address, B256, Bytes, U64, U256, keccak256};
+use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::{SolCall, SolValue};
 use anyhow::Context;
 use ditto_chain::bindings::EntryPoint as EntryPointReads;
-use ditto_chain::{ContractsConfig, Request, Rpc, RpcError, StoragePrice};
+use ditto_chain::{ContractsConfig, EthCall, LATEST, Rpc, RpcError, StoragePrice};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::userop::{UserOperation, handleOpsCall};
 use ditto_sandbox_api::Call;
 use ditto_tx::Fees;
 use ditto_tx::sender::{Intent, TRANSACTION_GAS};
 use ditto_workflow::policy::account;
-use serde_json::json;
 
 use crate::chain::network::Network;
 use crate::chain::owners::{self, optional};
@@ -125,8 +124,7 @@ pub(crate) async fn estimate(
     account: Address,
     data: &Bytes,
 ) -> Result<u64, RpcError> {
-    let request = json!([{ "from": contracts.entry_point, "to": account, "data": data }]);
-    let gas = rpc.ask_for::<U64>(Request::new("eth_estimateGas", &request)).await?.to::<u64>();
+    let gas = rpc.estimate_gas(&EthCall::new(account, data.clone()).sent_by(contracts.entry_point), None).await?;
     Ok(gas.saturating_add(MOST_MARGIN.min(gas / 4)))
 }
 
@@ -194,8 +192,7 @@ pub(crate) async fn unsigned(network: &Network, draft: Draft, lane: Address) -> 
     let Draft { account, call_data, call_gas, fees } = draft;
     let next =
         EntryPointReads::getNonceCall { sender: account, key: alloy::primitives::Uint::from_be_slice(lane.as_slice()) };
-    let request = json!([{ "to": network.contracts.entry_point, "data": Bytes::from(next.abi_encode()) }, "latest"]);
-    let nonce = network.rpc.ask_for(Request::new("eth_call", &request)).await;
+    let nonce = network.rpc.view(network.contracts.entry_point, &next, LATEST).await;
     let nonce = nonce.context("cannot fetch the nonce from the EntryPoint")?;
     let storage = network.block.rules.storage;
     Ok(build(account, nonce, call_data, verification_gas(storage), storage.most_call_gas(call_gas), fees))

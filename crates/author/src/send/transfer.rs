@@ -1,13 +1,13 @@
 //! The calls with which an owner takes ether or tokens out of an account.
 
-use alloy::primitives::{Address, Bytes, U256};
+use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
-use ditto_chain::{Request, RpcError, at};
+use ditto_chain::{RpcError, at};
 use ditto_sandbox_api::Call;
-use serde_json::json;
 
 use crate::chain::network::Network;
 use crate::chain::owners::optional;
+use crate::chain::rehearsal::eth_call;
 use crate::model::decoder::Decoder;
 use crate::model::erc20::transferCall;
 use crate::model::manifest::ManifestError;
@@ -39,11 +39,7 @@ pub(crate) fn check_recipient(
 
 /// Why a call of the account would fail now.
 pub(crate) async fn failure(network: &Network, account: Address, call: &Call) -> Result<Option<String>, RpcError> {
-    let request = json!({
-        "from": account, "to": Address::from(call.to), "value": U256::from_be_bytes(call.value), "data": Bytes::from(call.data.clone()),
-    });
-    let answer =
-        network.rpc.ask_for::<Bytes>(Request::new("eth_call", &json!([request, at(network.block.hash)]))).await;
+    let answer = network.rpc.execute(&eth_call(account, call), at(network.block.hash)).await;
     if let Err(RpcError::Reverted(data)) = &answer {
         return Ok(Some(format!("it would revert: {}", Decoder::standard().revert(data))));
     }

@@ -6,12 +6,11 @@
 use alloy::primitives::U256;
 use anyhow::Context;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::isSpentCall;
-use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_chain::{Rpc, RpcError, at};
 use ditto_evaluator::{Code, Diagnostic, History, NotDue, Owed, Past, Stop, Unknown};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::Workflow;
-use serde_json::json;
 
 use crate::chain::block::Block;
 use crate::chain::history::Chains;
@@ -166,8 +165,8 @@ impl Version<'_> {
 
     /// Only a node's own refusal counts. A request without an answer says nothing about the state.
     async fn refuses_state(self, rpc: &Rpc, block: Block) -> bool {
-        let request = Request::new("eth_getBalance", &json!([self.chains.workflow.account, at(block.hash)]));
-        matches!(rpc.ask_for::<U256>(request).await, Err(RpcError::Node { .. } | RpcError::NoBlock { .. }))
+        let balance = rpc.balance(self.chains.workflow.account, at(block.hash)).await;
+        matches!(balance, Err(RpcError::Node { .. } | RpcError::NoBlock { .. }))
     }
 
     /// Repeats the attempt in the first of these slots that shows the last operation. `block` is the first slot's pin.

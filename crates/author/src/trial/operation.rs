@@ -3,16 +3,17 @@
 
 use std::sync::Arc;
 
-use alloy::primitives::{Address, B256, Bytes, U64, U256};
+use alloy::primitives::{Address, B256, Bytes, Log, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::call_meter::CallMeter;
-use ditto_chain::{Anchor, ContractsConfig, DRY_RUN_ORIGIN, Request, Rpc, RpcError, StoragePrice, at};
+use ditto_chain::{
+    Anchor, ContractsConfig, DRY_RUN_ORIGIN, EthCall, Request, Rpc, RpcError, StateOverrides, StoragePrice, at,
+};
 use ditto_evaluator::{Code, Refusal};
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::account;
-use serde_json::json;
 
-use crate::chain::rehearsal::{self, Change, Failure, Log, Rehearsal, Success};
+use crate::chain::rehearsal::{self, Change, Failure, Rehearsal, Success, eth_call};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::erc20::{allowanceCall, approveCall};
@@ -93,7 +94,7 @@ pub(crate) async fn trial(context: &TrialContext<'_>, calls: &[Call], decoder: &
     if tried.trial.works == Some(true) || sum.is_zero() {
         return tried;
     }
-    match rpc.ask_for::<U256>(Request::new("eth_getBalance", &json!([account, at(*block)]))).await {
+    match rpc.balance(*account, at(*block)).await {
         Ok(has) if has < sum => {
             let explanation = format!("the account has {}, and the calls send {}", Amount(has), Amount(sum));
             Tried {
@@ -109,7 +110,7 @@ pub(crate) async fn trial(context: &TrialContext<'_>, calls: &[Call], decoder: &
 
 async fn execute(context: &TrialContext<'_>, calls: &[Call], decoder: &Decoder) -> Tried {
     let TrialContext { rpc, block, account, .. } = context;
-    let code: Result<Bytes, RpcError> = rpc.ask_for(Request::new("eth_getCode", &json!([account, at(*block)]))).await;
+    let code: Result<Bytes, RpcError> = rpc.code(*account, at(*block)).await;
     // An account that does not exist yet accepts any call, so the evaluator's result says nothing about these.
     let context = &match code {
         Ok(code) if code.is_empty() => TrialContext { measured: None, contracts: None, ..*context },
@@ -153,8 +154,8 @@ async fn locate_failure(
     trial: &mut Trial,
 ) {
     let data = account::execute(calls);
-    let call = json!({ "from": contracts.entry_point, "to": context.account, "data": data, "gas": U64::from(GAS) });
-    let traced = Request::new("eth_call", &json!([call, at(context.block)])).anchored(Anchor::Hash(context.block));
+    let call = EthCall::new(context.account, data).sent_by(contracts.entry_point).with_gas(GAS);
+    let traced = Request::execute(&call, at(context.block)).anchored(Anchor::Hash(context.block));
     trial.failure = call_path(&system::trace(context.rpc, &traced).await, decoder);
     if trial.failure.len() > 1 {
         // The account's own function, which makes the calls.
@@ -179,9 +180,10 @@ async fn meter(context: &TrialContext<'_>, contracts: ContractsConfig, calls: &[
     let execution = CallMeter::Execution { account, callData: call_data, gasCap: U256::from(cap) };
     let to = contracts.entry_point;
     let data = Bytes::from(CallMeter::meterCall { executions: vec![execution] }.abi_encode());
-    let call = json!({ "from": DRY_RUN_ORIGIN, "to": to, "data": data, "gas": U64::from(storage.trial_gas()) });
-    let params = json!([call, at(block), { to.to_string(): { "code": CallMeter::DEPLOYED_BYTECODE } }]);
-    let answer = rpc.ask_for::<Bytes>(Request::new("eth_call", &params).anchored(Anchor::Hash(block))).await;
+    let call = EthCall::new(to, data).sent_by(DRY_RUN_ORIGIN).with_gas(storage.trial_gas());
+    let meter = StateOverrides::default().with_code(to, &CallMeter::DEPLOYED_BYTECODE);
+    let answer =
+        rpc.ask_for::<Bytes>(Request::execute_with(&call, at(block), &meter).anchored(Anchor::Hash(block))).await;
     let metered = answer.and_then(|answer| {
         let tried = CallMeter::meterCall::abi_decode_returns(&answer).ok().and_then(|mut tried| tried.pop());
         tried.ok_or_else(|| RpcError::shape(rpc.chain(), "the meter gave no result"))
@@ -291,11 +293,7 @@ async fn without_simulation(context: &TrialContext<'_>, calls: &[Call], decoder:
 
 /// Makes one call from the account, without the effects of the others.
 async fn call_alone(context: &TrialContext<'_>, call: &Call) -> Result<Bytes, RpcError> {
-    let to = Address::from(call.to);
-    let value = U256::from_be_bytes(call.value);
-    let request =
-        json!({ "from": context.account, "to": to, "value": value, "data": alloy::hex::encode_prefixed(&call.data) });
-    context.rpc.ask_for(Request::new("eth_call", &json!([request, at(context.block)]))).await
+    context.rpc.execute(&eth_call(context.account, call), at(context.block)).await
 }
 
 /// Explains an `approve` that reverts because an allowance exists. Such tokens give no reason.

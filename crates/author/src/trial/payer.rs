@@ -1,8 +1,7 @@
 //! Checks whether an account's balances cover its payments.
 
 use alloy::primitives::{Address, B256, U256};
-use ditto_chain::{Request, Rpc, RpcError, at};
-use serde_json::json;
+use ditto_chain::{Rpc, RpcError, at};
 
 use crate::chain::grant::GrantStatus;
 use crate::chain::inspect::WorkflowStatus;
@@ -44,7 +43,7 @@ impl<'a> Payer<'a> {
         for (token, needed) in &payments.sums {
             let balance: Result<Option<U256>, RpcError> = match token {
                 Some(token) => optional(rpc.call(*token, &balanceOfCall { account }, block).await),
-                None => rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block)]))).await.map(Some),
+                None => rpc.balance(account, at(block)).await.map(Some),
             };
             let has = match balance {
                 Ok(has) => has,

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use alloy::primitives::{Address, B256, Bytes, U256};
+use alloy::primitives::{Address, B256, Bytes, Log, U256};
 use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_sandbox_api::{Event, ReadAnswer};
@@ -11,7 +11,7 @@ use serde_json::Value;
 
 use crate::chain::block::Block;
 use crate::chain::holding::Holding;
-use crate::chain::rehearsal::{Change, Log};
+use crate::chain::rehearsal::Change;
 pub(crate) use crate::chain::saved_state::StateChange;
 use crate::chain::sponsor::Sponsor;
 use crate::model::amount::Amount;
@@ -272,9 +272,9 @@ pub(crate) fn of_calls(calls: &[ditto_sandbox_api::Call], decoder: &Decoder) -> 
 pub(crate) fn events(logs: &[Log], decoder: &Decoder) -> Vec<EventReport> {
     let report = |log: &Log| EventReport {
         address: log.address,
-        topics: log.topics.clone(),
-        data: log.data.clone(),
-        decoded: decoder.log(&log.topics, &log.data, decoder.units.here(log.address)),
+        topics: log.topics().to_vec(),
+        data: log.data.data.clone(),
+        decoded: decoder.log(log.topics(), &log.data.data, decoder.units.here(log.address)),
     };
     logs.iter().map(report).collect()
 }
@@ -322,7 +322,7 @@ fn logs_in_words(chain: u64, answer: &Value, decoder: &Decoder) -> Option<String
     let logs = answer.as_array().filter(|logs| !logs.is_empty())?;
     let words = |log: &Value| {
         let log: Log = serde_json::from_value(log.clone()).ok()?;
-        decoder.log(&log.topics, &log.data, decoder.units.of(chain, log.address))
+        decoder.log(log.topics(), &log.data.data, decoder.units.of(chain, log.address))
     };
     let mut messages: Vec<String> = logs.iter().rev().take(SHOWN).map(words).collect::<Option<_>>()?;
     messages.reverse();

@@ -38,7 +38,6 @@ use ditto_evm::{Block, Call, Code, Elsewhere, GasProfile, Limits, Rules, StateKe
 use metrics::Counter;
 use parking_lot::Mutex;
 
-use serde_json::json;
 use tokio::sync::{OnceCell, Semaphore};
 use tokio_util::task::AbortOnDropHandle;
 
@@ -59,6 +58,7 @@ use super::slow::Slow;
 use super::state_calls::as_call;
 use super::{Anchor, Answer, Request, RpcError};
 
+use crate::at;
 use crate::config::{CallsAt, EvmConfig};
 pub use layouts::Sender;
 pub use support::OwnCalls;
@@ -467,7 +467,7 @@ impl Evm {
         };
         let mut header = self.headers.get(pinned.hash);
         let time = header.as_ref().and_then(|header| Block::read(header.json.get())).map(|block| block.timestamp);
-        let by_hash = Request::new("eth_getBlockByHash", &json!([pinned.hash, false]));
+        let by_hash = Request::header(at(pinned.hash));
         let by_hash = header.is_none().then(|| by_hash.anchored(Anchor::Hash(pinned.hash)));
         let probe = self.fork.probe_if_needed(pinned.hash, time, self.pins.has(pinned));
         let is_probed = probe.is_some();

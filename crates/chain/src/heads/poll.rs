@@ -8,7 +8,7 @@ use alloy::primitives::B256;
 use crate::behind::lag_pauses;
 use crate::head::{Head, RawHead};
 use crate::stall::ENOUGH;
-use crate::{Anchor, Request, Rpc, RpcError};
+use crate::{Anchor, LATEST, Request, Rpc, RpcError};
 
 /// Blocks that are kept: more than a slot and its lag on any chain, few enough to walk back over in a reorg.
 pub(super) const KEPT: u64 = 256;
@@ -66,7 +66,7 @@ pub(super) async fn advance(rpc: &Rpc, blocks: &mut BTreeMap<u64, Head>) -> Resu
 async fn latest(rpc: &Rpc, blocks: &BTreeMap<u64, Head>) -> Result<Head, RpcError> {
     let mut pauses = lag_pauses();
     loop {
-        let request = Request::new("eth_getBlockByNumber", &serde_json::json!(["latest", false]));
+        let request = Request::header(LATEST);
         let head = Head::from(rpc.ask_for::<RawHead>(request).await?);
         let is_behind = blocks.last_key_value().is_some_and(|(newest, _)| head.number < *newest);
         match pauses.next() {

@@ -3,7 +3,7 @@
 use std::assert_matches;
 
 use alloy::primitives::{Address, B256};
-use ditto_chain::{Batcher, Heads, Rpc, RpcConfigError, RpcError};
+use ditto_chain::{Batcher, Heads, Request, Rpc, RpcConfigError, RpcError};
 use ditto_core::telemetry::measured;
 use tokio_util::sync::CancellationToken;
 
@@ -154,7 +154,7 @@ async fn an_endpoint_of_another_chain_is_never_used_and_alone_it_is_an_error_at_
     first.be(Mischief::ChainId(5));
     let both = rpc(&config(&[&first, &second]));
     both.check_chain_ids().await.unwrap();
-    assert!(both.ask(ditto_chain::Request::new("eth_blockNumber", &serde_json::json!([]))).await.is_ok());
+    assert!(both.ask(Request::block_number()).await.is_ok());
     assert_eq!((first.requests(), second.asked("eth_blockNumber")), (0, 1));
     let alone: std::sync::Arc<Rpc> = rpc(&config(&[&first]));
     let RpcConfigError::WrongChain { found: 5, expected: 31_337, endpoint } =

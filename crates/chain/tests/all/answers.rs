@@ -59,10 +59,7 @@ async fn missing_or_duplicate_answers_fail_over_to_the_next_endpoint() {
     set(&anvil, 3).await;
     let pin = anvil.mine(1).await;
     let (first, second) = (Proxy::start(&anvil).await, Proxy::start(&anvil).await);
-    let pinned = |byte: u8| {
-        Request::new("eth_getBalance", &json!([Address::repeat_byte(byte), at(pin.hash)]))
-            .anchored(Anchor::Hash(pin.hash))
-    };
+    let pinned = |byte: u8| Request::balance(Address::repeat_byte(byte), at(pin.hash)).anchored(Anchor::Hash(pin.hash));
     for mischief in [
         Mischief::Silent("eth_getBalance"),
         Mischief::Twice,
@@ -95,7 +92,7 @@ async fn requests_sent_together_are_answered_by_one_endpoint() {
     let anvil = Anvil::start(0).await;
     let (first, second) = (Proxy::start(&anvil).await, Proxy::start(&anvil).await);
     first.be(Mischief::Silent("eth_getBalance"));
-    let requests = vec![Request::new("eth_blockNumber", &json!([])), balance(1)];
+    let requests = vec![Request::block_number(), balance(1)];
     let answers = rpc(&config(&[&first, &second])).ask_all(requests).await;
     assert!(answers.iter().all(Result::is_ok), "{answers:?}");
     assert_eq!((second.asked("eth_blockNumber"), second.asked("eth_getBalance")), (1, 1));
@@ -106,7 +103,7 @@ async fn a_node_error_is_final_for_unanchored_requests() {
     let anvil = Anvil::start(0).await;
     let (first, second) = (Proxy::start(&anvil).await, Proxy::start(&anvil).await);
     first.be(Mischief::Refuses("eth_sendRawTransaction", -32000, "nonce too low"));
-    let sent = Request::new("eth_sendRawTransaction", &json!(["0x00"]));
+    let sent = Request::raw("eth_sendRawTransaction", &json!(["0x00"]));
     let answer = rpc(&config(&[&first, &second])).ask(sent).await;
     assert_matches!(answer, Err(RpcError::Node { code: -32000, .. }));
     assert_eq!(second.asked("eth_sendRawTransaction"), 0);
@@ -156,9 +153,7 @@ async fn an_answer_that_is_too_long_is_asked_for_in_halves() {
     let mut config = config(&[&proxy]);
     config.limits.response_bytes = 8_000;
     let rpc = rpc(&config);
-    let request = |at_address: Address| {
-        Request::new("eth_getCode", &json!([at_address, at(pin.hash)])).anchored(Anchor::Hash(pin.hash))
-    };
+    let request = |at_address: Address| Request::code(at_address, at(pin.hash)).anchored(Anchor::Hash(pin.hash));
     let mut requests: Vec<_> = (1..=16).map(|byte| request(Address::repeat_byte(byte))).collect();
     requests.insert(5, request(large));
     let answers = rpc.ask_all(requests).await;
@@ -178,7 +173,7 @@ async fn an_endless_answer_ends_at_the_limit() {
     first.be(Mischief::Padded(64 << 20));
     let mut config = config(&[&first, &second]);
     config.limits.response_bytes = 1 << 20;
-    let answer = rpc(&config).ask(Request::new("eth_blockNumber", &json!([]))).await;
+    let answer = rpc(&config).ask(Request::block_number()).await;
     assert_eq!(answer.unwrap().get(), "\"0x0\"");
 }
 

@@ -4,8 +4,8 @@ use std::assert_matches;
 
 use alloy::eips::BlockNumHash;
 use alloy::eips::eip2935::HISTORY_STORAGE_ADDRESS;
-use alloy::primitives::U256;
-use ditto_chain::{Anchor, Answer, CALL_GAS, Heads, RpcConfigError, RpcError, at, routine_read};
+use alloy::primitives::{Address, B256, Bytes, U256};
+use ditto_chain::{Anchor, Answer, CALL_GAS, Heads, Request, RpcConfigError, RpcError, at, routine_read};
 use ditto_support::anvil;
 use tokio_util::sync::CancellationToken;
 
@@ -57,7 +57,7 @@ fn reads(pin: BlockNumHash) -> Vec<Request> {
         [(at(pin.hash), Anchor::Hash(pin.hash)), (json!(format!("{:#x}", pin.number - 1)), Anchor::Chain(pin))];
     let mut requests = Vec::new();
     for (block, anchor) in blocks {
-        let mut add = |method, params| requests.push(Request::new(method, &params).anchored(anchor));
+        let mut add = |method, params| requests.push(Request::raw(method, &params).anchored(anchor));
         for from in [Address::ZERO, ACCOUNT, Address::repeat_byte(0xee)] {
             for (to, data) in
                 [(SENDER, "0x"), (CALLS_BACK, "0x"), (ACCOUNT, "0x"), (REVERTS, "0x0102"), (REVERTS, "0x")]
@@ -153,7 +153,7 @@ async fn a_proof_costs_no_request_once_the_header_and_the_sender_are_known() {
     let proxy = Proxy::start(&anvil).await;
     let rpc = proving(&config(&[&proxy])).await;
     let from_account = json!([{ "from": ACCOUNT, "to": CALLS_BACK, "data": "0x" }, at(pin.hash)]);
-    let from_account = Request::new("eth_call", &from_account).anchored(Anchor::Hash(pin.hash));
+    let from_account = Request::raw("eth_call", &from_account).anchored(Anchor::Hash(pin.hash));
     let requests = vec![number_at(ACCOUNT, pin.hash), from_account];
     rpc.ask_all(requests.clone()).await;
     proxy.forget();

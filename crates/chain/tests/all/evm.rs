@@ -134,7 +134,7 @@ async fn calls_at_new_heads_and_reads_of_state_need_no_requests_of_their_own() {
             ("eth_getStorageAt", json!([CONTRACT, "0x777", at(head.hash)])),
         ];
         for (method, params) in of_state {
-            let answer = rpc.ask(Request::new(method, &params).anchored(Anchor::Hash(head.hash))).await.unwrap();
+            let answer = rpc.ask(Request::raw(method, &params).anchored(Anchor::Hash(head.hash))).await.unwrap();
             assert_eq!(
                 serde_json::from_str::<Value>(answer.get()).unwrap(),
                 anvil.ask(method, params).await,

@@ -20,7 +20,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::{Address, B256, Bytes};
-use ditto_chain::{CallsAt, ChainConfig, Request, Rpc, RpcLimits};
+use ditto_chain::{CallsAt, ChainConfig, LATEST, Request, Rpc, RpcLimits};
 use ditto_harness::proxy::{self, CHAIN, Proxy};
 use serde_json::json;
 
@@ -52,5 +52,5 @@ pub fn number(answer: &ditto_chain::Answer) -> u8 {
 }
 
 pub fn balance(byte: u8) -> Request {
-    Request::new("eth_getBalance", &json!([Address::repeat_byte(byte), "latest"]))
+    Request::balance(Address::repeat_byte(byte), LATEST)
 }

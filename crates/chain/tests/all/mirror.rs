@@ -239,7 +239,7 @@ async fn a_call_at_the_pin_does_not_load_a_changed_slot_again() {
         chain.anvil.ask("anvil_setStorageAt", json!([contract(0), word(slot), word(8)])).await;
     }
     for (slot, value) in [(1, 7), (2, 8)] {
-        let read = Request::new("eth_getStorageAt", &json!([contract(0), word(slot), { "blockHash": pin.hash }]));
+        let read = Request::raw("eth_getStorageAt", &json!([contract(0), word(slot), { "blockHash": pin.hash }]));
         assert_eq!(chain.rpc.ask_for::<B256>(read.anchored(Anchor::Hash(pin.hash))).await.unwrap(), word(value));
     }
 }

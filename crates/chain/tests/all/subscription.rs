@@ -1,6 +1,7 @@
 //! New blocks arrive by subscription, and a block at a pin's exact time can be the pin.
 
-use ditto_chain::{Heads, unconfirmed_pin};
+use alloy::primitives::Address;
+use ditto_chain::{Heads, Request, unconfirmed_pin};
 use ditto_support::anvil::Anvil;
 use ditto_support::wait::eventually;
 use futures::FutureExt;
@@ -9,7 +10,7 @@ use tokio_util::sync::CancellationToken;
 use super::*;
 
 async fn mine(rpc: &Rpc, time: u64) {
-    rpc.ask(Request::new("evm_mine", &json!([time]))).await.unwrap();
+    rpc.ask(Request::raw("evm_mine", &json!([time]))).await.unwrap();
 }
 
 #[tokio::test]
@@ -31,7 +32,7 @@ async fn blocks_arrive_without_polling_also_after_a_restart_of_the_node() {
         let mut time = since;
         let has_arrived = async || {
             time += 1;
-            rpc.ask(Request::new("evm_mine", &json!([time]))).await.ok();
+            rpc.ask(Request::raw("evm_mine", &json!([time]))).await.ok();
             heads.latest().is_some_and(|head| head.timestamp > since)
         };
         eventually("a block arrives", has_arrived).await;
@@ -80,7 +81,7 @@ async fn announce_first_block(heads: &Heads, node: &Rpc) {
     let has_arrived = async || {
         mine(node, 2_000).await;
         let has_changed = tokio::time::timeout(Duration::from_secs(1), seen.changed()).await.is_ok();
-        node.ask(Request::new("anvil_rollback", &json!([1]))).await.unwrap();
+        node.ask(Request::raw("anvil_rollback", &json!([1]))).await.unwrap();
         has_changed
     };
     eventually("the announced block arrives", has_arrived).await;

@@ -6,13 +6,12 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::eips::eip7825::MAX_TX_GAS_LIMIT_OSAKA;
-use alloy::primitives::{Address, B256, Bytes, U64, bytes};
+use alloy::primitives::{Address, B256, Bytes, bytes};
 use ditto_chain::{
-    CallsAt, ChainConfig, ContractsConfig, Head, Obstacle, OwnCalls, Request, Rpc, RpcError, at, obstacle, stall,
+    CallsAt, ChainConfig, ContractsConfig, EthCall, Head, LATEST, LogFilter, Obstacle, OwnCalls, Request, Rpc,
+    RpcError, StateOverrides, at, obstacle, stall,
 };
 use futures::future::join_all;
-use serde::Deserialize;
-use serde_json::json;
 
 use crate::doctor::finding::Findings;
 use crate::doctor::limits::{self, SECTION, UNUSED_ADDRESS};
@@ -31,19 +30,6 @@ const GOOD_LATENCY: Duration = Duration::from_millis(250);
 const LOG_RANGE: u64 = 2_000;
 /// Returns the number 42: PUSH1 42, PUSH1 0, MSTORE, PUSH1 32, PUSH1 0, RETURN.
 const ANSWERS_42: Bytes = bytes!("602a60005260206000f3");
-
-/// The checked fields of a block.
-#[derive(Clone, Copy, Debug, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub(super) struct Block {
-    #[serde(with = "alloy::serde::quantity")]
-    pub number: u64,
-    pub hash: B256,
-    #[serde(with = "alloy::serde::quantity")]
-    pub timestamp: u64,
-    #[serde(default, with = "alloy::serde::quantity::opt")]
-    pub base_fee_per_gas: Option<u128>,
-}
 
 /// The result of checking one endpoint.
 struct EndpointReport {
@@ -114,10 +100,10 @@ async fn check_endpoint(
         }
     };
     let began = Instant::now();
-    let chain_id = rpc.ask_for::<U64>(Request::new("eth_chainId", &json!([]))).await;
+    let chain_id = rpc.chain_id().await;
     let latency = began.elapsed();
     match chain_id {
-        Ok(found) if found.to::<u64>() == id => {}
+        Ok(found) if found == id => {}
         Ok(found) => {
             let fix = format!("Give a node of chain {id} in `chains.{id}.rpc`.");
             findings.fail(SECTION, what.clone(), format!("it is on chain {found}"), fix);
@@ -194,8 +180,8 @@ fn remedy(obstacle: Option<Obstacle>) -> &'static str {
 }
 
 async fn read_head(rpc: &Rpc) -> Result<Head, RpcError> {
-    let block: Block = rpc.ask_for(Request::new("eth_getBlockByNumber", &json!(["latest", false]))).await?;
-    let base_fee = block.base_fee_per_gas.unwrap_or_default();
+    let block = rpc.header(LATEST).await?;
+    let base_fee = block.base_fee();
     Ok(Head { number: block.number, hash: block.hash, parent: B256::ZERO, timestamp: block.timestamp, base_fee })
 }
 
@@ -209,8 +195,7 @@ async fn check_methods(
 ) {
     let block = at(head.hash);
     let mut supported = Vec::new();
-    let pair =
-        vec![Request::new("eth_chainId", &json!([])), Request::new("eth_getBalance", &json!([UNUSED_ADDRESS, block]))];
+    let pair = vec![Request::chain_id(), Request::balance(UNUSED_ADDRESS, block)];
     let answers = rpc.ask_all(pair).await;
     match answers.into_iter().find_map(Result::err) {
         None => supported.push("batches"),
@@ -219,7 +204,7 @@ async fn check_methods(
             findings.fail(SECTION, what, format!("a batch with a read by block hash: {error}"), fix);
         }
     }
-    let full = (0..rpc.batch()).map(|_| Request::new("eth_getBalance", &json!([UNUSED_ADDRESS, block]))).collect();
+    let full = (0..rpc.batch()).map(|_| Request::balance(UNUSED_ADDRESS, block)).collect();
     let refused = rpc.ask_all(full).await.into_iter().find_map(Result::err);
     let taken = rpc.taken_at_once();
     let configured = rpc.batch();
@@ -231,8 +216,8 @@ async fn check_methods(
         let fix = format!("{write}. A node that takes more answers a slot's reads sooner.");
         findings.warn(SECTION, what, format!("it takes {taken} requests in a batch; {configured} are configured"), fix);
     }
-    let call = json!([{ "to": UNUSED_ADDRESS, "data": "0x" }, block]);
-    match rpc.ask_for::<Bytes>(Request::new("eth_call", &call)).await {
+    let call = EthCall::new(UNUSED_ADDRESS, []);
+    match rpc.execute(&call, block).await {
         Ok(_) => supported.push("eth_call by block hash"),
         Err(error) => {
             let fix = "Use a node that takes EIP-1898 block ids in eth_call.";
@@ -244,9 +229,8 @@ async fn check_methods(
         findings.ok(SECTION, what, format!("can do {}", supported.join(", ")));
         return;
     };
-    let with_code =
-        json!([{ "to": UNUSED_ADDRESS, "data": "0x" }, block, { UNUSED_ADDRESS.to_string(): { "code": ANSWERS_42 } }]);
-    match rpc.ask_for::<Bytes>(Request::new("eth_call", &with_code)).await {
+    let with_code = StateOverrides::default().with_code(UNUSED_ADDRESS, &ANSWERS_42);
+    match rpc.ask_for::<Bytes>(Request::execute_with(&call, block, &with_code)).await {
         Ok(answer) if answer.last() == Some(&42) && answer.len() == 32 => supported.push("state overrides"),
         Ok(answer) => {
             let fix = "Dry runs override contract code: use a node that takes state overrides in eth_call.";
@@ -282,7 +266,7 @@ async fn check_methods(
         ("registry", contracts.registry),
         ("entry_point", contracts.entry_point),
     ] {
-        let code = rpc.ask_for::<Bytes>(Request::new("eth_getCode", &json!([address, block]))).await;
+        let code = rpc.code(address, block).await;
         if code.is_ok_and(|code| code.is_empty()) {
             let fix = format!("Correct `chains.{}.contracts.{name}`; your network's announcement has it.", rpc.chain());
             findings.fail(SECTION, what, format!("there is no contract at {address} ({name})"), fix);
@@ -295,7 +279,7 @@ async fn check_own_calls(findings: &mut Findings, rpc: &Rpc, what: &str, head: &
     let is_configured = calls == CallsAt::Auto;
     let chain = rpc.chain();
     // Operators ask at the pin, and some nodes prove only their head.
-    let parent = rpc.ask_for::<Block>(Request::block(head.number.saturating_sub(1))).await;
+    let parent = rpc.header(head.number.saturating_sub(1).into()).await;
     match rpc.own_calls(parent.map_or(head.hash, |parent| parent.hash)).await {
         Ok(OwnCalls::Run { proofs }) => match proofs {
             Err(error) if is_configured => {
@@ -342,9 +326,7 @@ async fn find_log_range(
     let mut refusal = None;
     loop {
         let from = last.saturating_sub(blocks - 1);
-        let logs =
-            json!([{ "address": registry, "fromBlock": format!("0x{from:x}"), "toBlock": format!("0x{last:x}") }]);
-        match rpc.ask(Request::new("eth_getLogs", &logs)).await {
+        match rpc.ask(LogFilter::new([registry]).in_blocks(from..=last).unchecked_request()).await {
             Ok(_) => return Ok((blocks, refusal)),
             // Only an error returned by the node can be about the range.
             Err(error @ RpcError::Node { .. }) if blocks > 1 => {

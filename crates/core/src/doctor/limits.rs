@@ -1,10 +1,9 @@
 //! Measures two limits that nodes do not report: the gas of a call, and the depth of their state.
 
 use alloy::eips::eip7825::MAX_TX_GAS_LIMIT_OSAKA;
-use alloy::primitives::{Address, B256, Bytes, U64, U256, address, bytes};
+use alloy::primitives::{Address, B256, Bytes, U256, address, bytes};
 use ditto_chain::mirror::FULL_GAS;
-use ditto_chain::{Request, Rpc, RpcError, StoragePrice};
-use serde_json::json;
+use ditto_chain::{EthCall, LATEST, Request, Rpc, RpcError, StateOverrides, StoragePrice};
 
 use super::finding::Findings;
 
@@ -63,9 +62,9 @@ pub(super) async fn gas_cap(findings: &mut Findings, rpc: &Rpc, what: &str, bloc
 }
 
 async fn gas_left(rpc: &Rpc, gas: u64) -> Result<u64, RpcError> {
-    let call = json!({ "to": UNUSED_ADDRESS, "data": "0x", "gas": U64::from(gas) });
-    let params = json!([call, "latest", { UNUSED_ADDRESS.to_string(): { "code": RETURNS_GAS } }]);
-    let word: B256 = rpc.ask_for(Request::new("eth_call", &params)).await?;
+    let call = EthCall::new(UNUSED_ADDRESS, []).with_gas(gas);
+    let code = StateOverrides::default().with_code(UNUSED_ADDRESS, &RETURNS_GAS);
+    let word: B256 = rpc.ask_for(Request::execute_with(&call, LATEST, &code)).await?;
     Ok(U256::from_be_bytes(word.0).saturating_to())
 }
 
@@ -112,9 +111,8 @@ pub(super) async fn state_depth(findings: &mut Findings, rpc: &Rpc, what: &str, 
 
 /// Asks for the head each time, because it moves during the search.
 async fn read_at_depth(rpc: &Rpc, depth: u64) -> Result<(), RpcError> {
-    let head: U64 = rpc.ask_for(Request::new("eth_blockNumber", &json!([]))).await?;
-    let block = head.saturating_sub(U64::from(depth));
-    rpc.ask_for::<U256>(Request::new("eth_getBalance", &json!([UNUSED_ADDRESS, block]))).await.map(drop)
+    let block = rpc.block_number().await?.saturating_sub(depth);
+    rpc.balance(UNUSED_ADDRESS, block.into()).await.map(drop)
 }
 
 #[cfg(test)]

@@ -1,11 +1,11 @@
 //! Checks how fast the chains produce blocks. Some rules count blocks, and block times change: half an hour
 //! may have become minutes.
 
-use super::chain::{Block, Chains, Heads};
+use super::chain::{Chains, Heads};
 use super::finding::Findings;
 use crate::config::presets::Preset;
+use ditto_chain::Rpc;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::{Request, Rpc};
 use ditto_protocol::network::NetworkConfig;
 
 const SECTION: &str = "chains";
@@ -21,7 +21,7 @@ pub async fn examine(findings: &mut Findings, network: &NetworkConfig, chains: &
         let blocks = SAMPLE_BLOCKS.min(head.number);
         let Some(chain) = chains.get(id) else { continue };
         let Ok(rpc) = Rpc::new(*id, chain) else { continue };
-        let Ok(earlier) = rpc.ask_for::<Block>(Request::block(head.number - blocks)).await else { continue };
+        let Ok(earlier) = rpc.header((head.number - blocks).into()).await else { continue };
         let block_ms = (blocks >= MIN_BLOCKS)
             .then(|| head.timestamp.saturating_sub(earlier.timestamp).saturating_mul(1_000) / blocks);
         if *id == network.target_chain

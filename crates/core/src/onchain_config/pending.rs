@@ -1,13 +1,13 @@
 //! Describes the changes that have a running notice, for `pending`, `workflow watch` and the operators' alert.
 
-use alloy::primitives::{Address, B256, U256};
+use alloy::primitives::{Address, B256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::{Request, Rpc, RpcError, RpcUrl, released};
+use ditto_chain::{LATEST, Rpc, RpcError, RpcUrl, at, released};
 
 use super::guarded::{Charges, FIRST_NOTICED_EDITION, NOTICE_SECONDS, Rules, charges};
 use super::origin::{Deployer, Review};
-use super::reads::{Block, call_if_supported};
+use super::reads::{call_if_supported, header};
 use super::search::Depth;
 use super::validation::Announced;
 use super::{Announcement, AnnouncementError, past};
@@ -75,7 +75,7 @@ pub fn settled_text(announcement: &Announcement) -> Option<&str> {
 /// # Errors
 /// When the endpoint does not answer.
 pub async fn noticed(rpc: &Rpc, announcement: &Announcement, block: B256) -> Result<Vec<Noticed>, RpcError> {
-    let now: u64 = Block::read(rpc, block).await?.timestamp.to();
+    let now: u64 = header(rpc, block).await?.timestamp;
     let deployer = announcement.deployer();
     let mut all = announcement.noticed(now);
     if let Some(change) = all.iter_mut().find(|change| change.kind == "registry")
@@ -150,8 +150,7 @@ async fn review_source(
     block: B256,
 ) -> Result<Vec<Review>, RpcError> {
     // The source could give OBLS another answer than it gives others.
-    let slot = Request::new("eth_getStorageAt", &serde_json::json!([obls, SOURCE_SLOT, ditto_chain::at(block)]));
-    if rpc.ask_for::<U256>(slot).await?.wrapping_to::<u64>() == 0 {
+    if rpc.storage(obls, SOURCE_SLOT.into(), at(block)).await?.wrapping_to::<u64>() == 0 {
         return Ok(Vec::new());
     }
     let mut reviews = vec![deployer.handler(rpc, obls, source, block).await?];
@@ -166,7 +165,7 @@ async fn review_source(
 /// # Errors
 /// When the endpoint does not answer.
 pub async fn noticed_on_l1(l1: &Rpc, deployer: Deployer, governance: Address) -> Result<Vec<Noticed>, RpcError> {
-    let head: alloy::rpc::types::Header = l1.ask_for(Request::latest_block()).await?;
+    let head = l1.header(LATEST).await?;
     let mut all = Vec::new();
     let from = call_if_supported(l1, governance, noticeEndsCall {}, head.hash)
         .await?

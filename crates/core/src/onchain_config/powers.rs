@@ -8,7 +8,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::predecessorCa
 use ditto_chain::{ContractsConfig, LogFilter, Rpc, RpcError, released};
 
 use super::guarded::NOTICE_SECONDS;
-use super::reads::{Block, block_time, call_if_supported};
+use super::reads::{block_time, call_if_supported, header};
 
 /// The newest sets that are examined. With the usual settling time of a day, a week has half as many.
 const MAX_SETS: usize = 16;
@@ -32,8 +32,8 @@ impl UsedPowers {
     /// When the endpoint does not answer.
     pub async fn read(rpc: &Rpc, contracts: &ContractsConfig, has_stake: bool, hash: B256) -> Result<Self, RpcError> {
         let obls = contracts.obls;
-        let head = Block::read(rpc, hash).await?;
-        let sets = Sets { rpc, obls, head: BlockNumHash { number: head.number.to(), hash }, now: head.timestamp.to() };
+        let head = header(rpc, hash).await?;
+        let sets = Sets { rpc, obls, head: BlockNumHash { number: head.number, hash }, now: head.timestamp };
         let source = rpc.call(obls, &OBLS::powerSourceCall {}, hash).await?;
         let has_handler = released(rpc, "InternalTaskHandler", source, hash).await?.is_some();
         let notice_ends = call_if_supported(rpc, obls, OBLS::powerSourceNoticeEndsCall {}, hash).await?;

@@ -1,28 +1,19 @@
 //! Small reads that several modules share.
 
-use alloy::primitives::{Address, B256, U64};
+use alloy::primitives::{Address, B256};
 use alloy::sol_types::SolCall;
-use ditto_chain::{Anchor, Request, Rpc, RpcError};
-use serde::Deserialize;
-use serde_json::json;
+use ditto_chain::{Anchor, Header, Request, Rpc, RpcError, at};
 
-#[derive(Clone, Copy, Deserialize)]
-pub(super) struct Block {
-    pub number: U64,
-    pub timestamp: U64,
-}
-
-impl Block {
-    pub(super) async fn read(rpc: &Rpc, hash: B256) -> Result<Self, RpcError> {
-        rpc.ask_for(Request::new("eth_getBlockByHash", &json!([hash, false])).anchored(Anchor::Hash(hash))).await
-    }
+/// The header of a block, from an endpoint that has it.
+pub(super) async fn header(rpc: &Rpc, hash: B256) -> Result<Header, RpcError> {
+    rpc.ask_for(Request::header(at(hash)).anchored(Anchor::Hash(hash))).await
 }
 
 /// A block's Unix time; `None` if the endpoint has dropped the block.
 pub(super) async fn block_time(rpc: &Rpc, number: u64) -> Result<Option<u64>, RpcError> {
-    match rpc.ask_for::<Option<Block>>(Request::block(number)).await {
+    match rpc.find_header(number.into()).await {
         Err(error) if error.is_pruned() => Ok(None),
-        answer => Ok(answer?.map(|block| block.timestamp.to())),
+        answer => Ok(answer?.map(|block| block.timestamp)),
     }
 }
 

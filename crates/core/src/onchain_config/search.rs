@@ -22,7 +22,7 @@ use super::notice::{self, Settled};
 use super::pages::{Pages, Scope, Step};
 #[cfg(not(target_family = "wasm"))]
 use super::progress::Progress;
-use super::reads::{Block, block_time, call_if_supported};
+use super::reads::{block_time, call_if_supported, header};
 use super::validation::parse;
 
 /// Pages of a search on which a node depends. It ends at the network's founding.
@@ -103,14 +103,14 @@ impl<'a> Search<'a> {
         let (settle_seconds, first_set, head) = futures::try_join!(
             call_if_supported(rpc, stored.obls, OBLS::settleSecondsCall {}, hash),
             first_set_block(stored, rpc, hash),
-            Block::read(rpc, hash),
+            header(rpc, hash),
         )?;
-        let number = head.number.to();
+        let number = head.number;
         Ok(Self {
             stored,
             rpc,
             head: BlockNumHash { number, hash },
-            now: head.timestamp.to(),
+            now: head.timestamp,
             // Where sets do not wait, governance needs no announcement to take control.
             needs_notice: settle_seconds.unwrap_or_default() != 0,
             founded: first_set.unwrap_or(u64::MAX),

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, Bytes, U256};
 use ditto_chain::bindings::obls::OBLS::controllerOfCall;
-use ditto_chain::{ContractsConfig, Request, Rpc, RpcError, SetError, SetReader};
+use ditto_chain::{ContractsConfig, LATEST, Rpc, RpcError, SetError, SetReader};
 use ditto_stake::L1Block;
 use ditto_stake::convictions::ProofStatus;
 use ditto_tx::sender::{Intent, Sender};
@@ -64,13 +64,6 @@ pub struct Watcher {
 type SendTimes = HashMap<PathBuf, Option<Instant>>;
 /// By chain id.
 type Budgets = HashMap<u64, Budget>;
-
-#[derive(serde::Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Header {
-    #[serde(default)]
-    base_fee_per_gas: U256,
-}
 
 impl Watcher {
     /// Looks for new records, until `stop`.
@@ -171,8 +164,8 @@ impl Watcher {
     async fn send(&self, rpc: &Arc<Rpc>, intent: Intent, budgets: &mut Budgets) -> Result<B256, SendError> {
         let failed = |error| SendError::Transaction(format!("{error:#}"));
         let chain = rpc.chain();
-        let head: Header = rpc.ask_for(Request::latest_block()).await?;
-        let sender = Sender::with_signer(rpc.clone(), self.signer.clone(), head.base_fee_per_gas.saturating_to()).await;
+        let head = rpc.header(LATEST).await?;
+        let sender = Sender::with_signer(rpc.clone(), self.signer.clone(), head.base_fee()).await;
         let shared_account = if chain == self.chain.chain() { self.account.clone() } else { None };
         let sender = sender.map_err(failed)?.sharing(shared_account);
         let gas = sender.estimate(&intent).await?;

@@ -4,13 +4,11 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::time::Instant;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{B256, Bytes, U64, U256};
-use alloy::sol_types::SolCall;
+use alloy::primitives::{B256, U256};
+use alloy::rpc::types::Log;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
-use ditto_chain::{Anchor, Head, LogEntry, LogFilter, OutcomeDecoder, Request, RpcError};
-use ditto_tx::{Log, Receipt, Stage};
-use serde::Deserialize;
-use serde_json::json;
+use ditto_chain::{Anchor, EthCall, Head, Header, LATEST, LogFilter, OutcomeDecoder, Receipt, Request, RpcError};
+use ditto_tx::Stage;
 
 use super::note::{Note, encoded};
 use super::outcome::{Outcomes, read, written_off};
@@ -24,13 +22,6 @@ use crate::task_state::TaskState;
 const MAX_WRITE_OFFS_PER_POLL: usize = 32;
 /// Where the event search begins if a batch's age is unknown, in blocks before its end.
 const MAX_SEARCH_BLOCKS: u64 = 256;
-
-/// A block's timestamp.
-#[derive(Deserialize)]
-struct Block {
-    #[serde(with = "alloy::serde::quantity")]
-    timestamp: u64,
-}
 
 impl Confirm {
     /// Ends the batches whose validity the chain's time has passed.
@@ -137,10 +128,9 @@ impl Confirm {
         if outcomes.ends.values().any(|end| matches!(end, TaskState::Executed { .. })) {
             // Executed, but not in this batch: another batch carried the operation.
             let batch = unfinished.batch.id;
-            let call = AttestationCenter::doneCall { proposal: batch.proposal, index: batch.index }.abi_encode();
-            let params = json!([{ "to": self.contracts.attestation_center, "data": Bytes::from(call) }, "latest"]);
-            let done: U256 =
-                self.rpc.ask_for(Request::new("eth_call", &params).anchored(Anchor::Chain(anchor))).await?;
+            let call = AttestationCenter::doneCall { proposal: batch.proposal, index: batch.index };
+            let request = Request::execute(&EthCall::function(self.contracts.attestation_center, &call), LATEST);
+            let done: U256 = self.rpc.ask_for(request.anchored(Anchor::Chain(anchor))).await?;
             for (task_index, end) in &mut outcomes.ends {
                 if let TaskState::Executed { tx } = end
                     && !done.bit(usize::from(*task_index))
@@ -176,17 +166,11 @@ impl Confirm {
         let mut logs = Vec::new();
         loop {
             let page = self.watched.pager.page(&self.rpc, anchor, &filter).await?;
-            let entries = page.logs.into_iter().filter_map(LogEntry::from_log);
-            logs.extend(entries.map(|LogEntry { address, topics, data, transaction_hash, .. }| Log {
-                address,
-                topics,
-                data,
-                transaction_hash,
-            }));
+            logs.extend(page.logs);
             if page.last.number >= filter.to {
                 return Ok(logs);
             }
-            let last: Block =
+            let last: Header =
                 self.rpc.ask_for(Request::block(page.last.number).anchored(Anchor::Chain(anchor))).await?;
             if last.timestamp > unfinished.batch.valid_until() {
                 return Ok(logs);
@@ -199,11 +183,8 @@ impl Confirm {
     /// transactions may have come first.
     pub(super) async fn revert_reason(&self, certified: &Certified, gas: u64, receipt: &Receipt) -> String {
         let simulate_at = |block: u64| {
-            let call = json!({
-                "from": self.account.address(), "to": self.contracts.attestation_center,
-                "data": call::submit(certified), "gas": U64::from(gas),
-            });
-            self.rpc.ask(Request::new("eth_call", &json!([call, U64::from(block)])))
+            let call = EthCall::new(self.contracts.attestation_center, call::submit(certified));
+            self.rpc.ask(Request::execute(&call.sent_by(self.account.address()).with_gas(gas), block.into()))
         };
         if let Err(RpcError::Reverted(data)) = simulate_at(receipt.block_number.saturating_sub(1)).await {
             return call::reason(&data);
@@ -211,7 +192,7 @@ impl Confirm {
         if receipt.gas_used.saturating_mul(64) >= gas.saturating_mul(63) {
             return "it ran out of gas".to_owned();
         }
-        let block = self.rpc.ask_for::<Block>(Request::block(receipt.block_number)).await;
+        let block = self.rpc.header(receipt.block_number.into()).await;
         if block.is_ok_and(|block| block.timestamp > certified.batch.valid_until()) {
             return "it was mined after its operations had expired".to_owned();
         }

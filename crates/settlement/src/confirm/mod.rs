@@ -21,19 +21,18 @@ mod watched;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use alloy::primitives::{U64, U256};
-use ditto_chain::{Anchor, ContractsConfig, Head, Heads, Request, Rpc, RpcError, at};
+use alloy::primitives::U64;
+use ditto_chain::{Anchor, ContractsConfig, Head, Heads, LATEST, Receipt, Request, Rpc, RpcError, at};
 use ditto_core::telemetry::Check;
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 use ditto_tx::{
-    Account, Broadcast, NodeReply, Poll, Private, Receipt, Seen, SentAt, Signed, Stage, Status, Submission, TxResult,
+    Account, Broadcast, NodeReply, Poll, Private, Seen, SentAt, Signed, Stage, Status, Submission, TxResult,
     release_nonce,
 };
 use futures::future::join_all;
 use metrics::{counter, gauge, histogram};
-use serde_json::json;
 use tracing::Instrument;
 
 use crate::block_times::BlockTimes;
@@ -343,7 +342,7 @@ impl Confirm {
     /// Returns whether it has ended.
     async fn end_left_out_bundle(&mut self, flight: &InFlight, head: Head) -> Result<bool, PollError> {
         let InFlight { certified, submission } = flight;
-        let request = Request::new("eth_getTransactionCount", &json!([self.account.address(), at(head.hash)]));
+        let request = Request::nonce(self.account.address(), at(head.hash));
         let read_nonce = self.rpc.ask_for(request.anchored(Anchor::Hash(head.hash)));
         if self.watched.mined.get(Some(head.hash), read_nonce).await? > U64::from(submission.nonce) {
             return Ok(false);
@@ -525,9 +524,8 @@ impl Confirm {
             return;
         }
         self.watched.balance_at = Instant::now() + BALANCE_INTERVAL;
-        let params = json!([self.account.address(), "latest"]);
         // After a failed read, the last balance stands until the next one.
-        if let Ok(balance) = self.rpc.ask_for::<U256>(Request::new("eth_getBalance", &params)).await {
+        if let Ok(balance) = self.rpc.balance(self.account.address(), LATEST).await {
             self.report.balance(balance);
             let account = self.account.address();
             let missing = Missing::find(account, balance, self.watched.is_operator_signer, self.governance.sets());

@@ -7,13 +7,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use alloy::primitives::{B256, LogData};
+use alloy::primitives::B256;
+use alloy::rpc::types::Log;
 use alloy::sol_types::{SolError, SolEvent, SolStruct};
 use ditto_chain::bindings::hook::DittoHook;
 use ditto_chain::{ContractsConfig, OperationFailure, OutcomeDecoder, Rejection};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::verdict::Verdict;
-use ditto_tx::Log;
 
 use super::note::{NOT_SUBMITTED, Note};
 use crate::batch::{AccountNonce, Batch};
@@ -44,10 +44,10 @@ pub fn read(batch: &Batch, domain: &SigningDomain, contracts: &ContractsConfig, 
     let nonces: BTreeMap<AccountNonce, u16> = batch.nonces().zip(0u16..).collect();
     let mut decoder = OutcomeDecoder::default();
     for log in logs {
-        let Some(data) = LogData::new(log.topics.clone(), log.data.clone()) else { continue };
-        if log.address == contracts.entry_point {
-            let Some(outcome) = decoder.decode(&log.topics, &log.data) else { continue };
-            let tx = log.transaction_hash;
+        let Some(tx) = log.transaction_hash else { continue };
+        let data = log.data();
+        if log.address() == contracts.entry_point {
+            let Some(outcome) = decoder.decode(data.topics(), &data.data) else { continue };
             if let Some(index) = indices.get(&outcome.operation) {
                 let end = match outcome.failure {
                     None => TaskState::Executed { tx },
@@ -58,23 +58,23 @@ pub fn read(batch: &Batch, domain: &SigningDomain, contracts: &ContractsConfig, 
             } else if let Some(index) = nonces.get(&AccountNonce { account: outcome.sender, nonce: outcome.nonce }) {
                 outcomes.ends.insert(*index, TaskState::Superseded { tx });
             }
-        } else if log.address == contracts.attestation_center {
-            if let Some(Rejection { proposal, operation, reason }) = Rejection::decode(&log.topics, &log.data)
+        } else if log.address() == contracts.attestation_center {
+            if let Some(Rejection { proposal, operation, reason }) = Rejection::decode(data.topics(), &data.data)
                 && proposal == batch.id.proposal
                 && let Some(index) = indices.get(&operation)
             {
                 outcomes.ends.insert(*index, TaskState::Rejected { reason });
             }
-        } else if log.address == contracts.hook
-            && let Ok(event) = DittoHook::OperationSuperseded::decode_log_data(&data)
+        } else if log.address() == contracts.hook
+            && let Ok(event) = DittoHook::OperationSuperseded::decode_log_data(data)
             && let Some(index) = consents.get(&event.consent)
         {
             // The hook reports this itself; the EntryPoint's events name the other operation.
             let reason = format!("{}: another operation took its nonce", call::NONCE_TAKEN);
             outcomes.notes.insert(*index, Note::Refused(reason));
             outcomes.nonces_taken.insert(*index);
-        } else if log.address == contracts.hook
-            && let Ok(event) = DittoHook::OperationFailed::decode_log_data(&data)
+        } else if log.address() == contracts.hook
+            && let Ok(event) = DittoHook::OperationFailed::decode_log_data(data)
             && let Some(index) = consents.get(&event.consent)
         {
             outcomes.lacked_gas |= DittoHook::NotEnoughGas::abi_decode(&event.reason).is_ok();

@@ -4,13 +4,12 @@ use std::net::IpAddr;
 use std::time::Instant;
 
 use alloy::transports::http::reqwest::Url;
-use ditto_chain::{ChainConfig, Head, Request, Rpc, RpcError, RpcUrl};
+use ditto_chain::{ChainConfig, Head, Rpc, RpcError, RpcUrl};
 use ditto_core::doctor::Findings;
 use ditto_core::onchain_config::Announcement;
 use ditto_protocol::network::{NetworkConfig, Route, announced_route};
 use ditto_tx::probe_builder;
 use futures::future::join_all;
-use serde_json::json;
 
 use super::SECTION;
 use crate::config::SubmissionConfig;
@@ -35,7 +34,7 @@ pub(super) async fn examine(
         return;
     }
     // An endpoint that does not name its client, for whatever reason, counts as a development node.
-    let client = rpc.ask_for::<String>(Request::new("web3_clientVersion", &json!([]))).await.ok();
+    let client = rpc.client_version().await.ok();
     let urls = route.builders.into_iter().map(RpcUrl::from);
     let (probed, skipped): (Vec<_>, Vec<_>) = urls.partition(|url| may_contact(client.as_deref(), url.expose()));
     for url in skipped {

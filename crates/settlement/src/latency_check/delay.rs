@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use alloy::eips::BlockNumHash;
-use ditto_chain::{Head, Request, Rpc, RpcError, read_head};
+use ditto_chain::{Head, LATEST, Request, Rpc, RpcError, read_head};
 use ditto_core::doctor::Findings;
 use ditto_protocol::clock::{Clock, SystemClock};
 
@@ -38,7 +38,7 @@ pub(super) async fn measure(rpc: &Rpc, known_head: &Head) -> Result<Measured, Rp
     let mut first = None;
     loop {
         let requested_at = Instant::now();
-        let head = read_head(rpc, Request::latest_block()).await?;
+        let head = read_head(rpc, Request::header(LATEST)).await?;
         let age = SystemClock.now_ms().saturating_sub(head.timestamp.saturating_mul(1000));
         measured.round_trip = measured.round_trip.min(requested_at.elapsed().as_secs_f64());
         measured.lateness = measured.lateness.min(Duration::from_millis(age).as_secs_f64());

@@ -16,14 +16,13 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, U64};
+use alloy::eips::{BlockId, BlockNumHash};
+use alloy::primitives::Address;
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
-use ditto_chain::{Head, LogEntry, LogFilter, LogPager, Request, Rpc, RpcError};
+use ditto_chain::{Head, LogEntry, LogFilter, LogPager, Rpc, RpcError};
 use ditto_tx::{Account, SenderState};
 use parking_lot::Mutex;
-use serde_json::json;
 use tokio::sync::OnceCell;
 
 use super::nonce_order::NonceOrder;
@@ -197,8 +196,8 @@ impl ChainView {
     /// Whether an account has a transaction in the endpoint's pool or in the recent blocks.
     pub(super) async fn is_sending(&self, rpc: &Rpc, account: Address) -> Result<bool, RpcError> {
         let before = self.space.blocks().first().map_or(0, |block| block.number.saturating_sub(1));
-        let count = |block| rpc.ask_for::<U64>(Request::new("eth_getTransactionCount", &json!([account, block])));
-        let (before, pending) = tokio::try_join!(count(json!(U64::from(before))), count(json!("pending")))?;
+        let (before, pending) =
+            tokio::try_join!(rpc.nonce(account, before.into()), rpc.nonce(account, BlockId::pending()))?;
         Ok(pending > before)
     }
 }

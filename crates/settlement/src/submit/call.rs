@@ -6,11 +6,10 @@ use ditto_chain::bindings::EntryPoint::{self, FailedOpWithRevert};
 use ditto_chain::bindings::attestation_center::AttestationCenter as Center;
 use ditto_chain::bindings::hook::DittoHook;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::{Request, refusal_of_module};
+use ditto_chain::{EthCall, LATEST, Request, refusal_of_module};
 use ditto_protocol::operators::signer_bitmap;
 use ditto_protocol::task::Task;
 use ditto_protocol::verdict::Verdict;
-use serde_json::json;
 
 use super::gas;
 pub use super::gas::{GAS_CAP, intrinsic as intrinsic_gas};
@@ -70,7 +69,7 @@ pub fn required_gas(certified: &Certified) -> Bytes {
 
 /// Names no block, because running the call in this process could take round trips to load its state.
 pub(super) fn view_call(center: Address, data: &Bytes) -> Request {
-    Request::new("eth_call", &json!([{ "to": center, "data": data }, "latest"]))
+    Request::execute(&EthCall::new(center, data.clone()), LATEST)
 }
 
 /// The gas limit for submitting a certificate, given the `required` gas of the contract.

@@ -38,7 +38,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes, U256};
-use ditto_chain::{ContractsConfig, Heads, Request, Rpc, RpcError, head_arrival};
+use ditto_chain::{ContractsConfig, EthCall, Heads, Rpc, RpcError, head_arrival};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::compressed_bytes;
@@ -49,7 +49,6 @@ use ditto_tx::{
 };
 use futures::future::OptionFuture;
 use metrics::counter;
-use serde_json::json;
 use tracing::{Instrument, Span};
 
 pub use at_head::AtHead;
@@ -59,6 +58,7 @@ pub use order::{InFlight, Obstruction, Order, Watch};
 pub use right_of_way::{ContractDeadline, NoTurn, RightOfWay};
 pub(crate) use skipped::is_as_large;
 
+use alloy::eips::BlockId;
 use backlog::{Bid, ChainView};
 use preflight::Preflight;
 use pricing::Offer;
@@ -378,8 +378,7 @@ impl Submit {
         let deadline = self.deadline.seconds(&self.rpc, self.contracts.attestation_center).await?;
         // Measured with the chain's clock, which the contract uses.
         let head = self.heads.latest().map_or(0, |head| head.timestamp);
-        let turn = self.right_of_way.first_turn(self.clock.schedule(), batch, deadline).saturating_add(after);
-        if head >= turn { Ok(Some(turn)) } else { Err(SubmitError::NotYet(turn)) }
+        right_of_way::not_before(self.clock.schedule(), batch, deadline, after, head).map(Some)
     }
 
     /// Whether another submitter's transaction with this batch is in the endpoint's pool. If blocks are full or late,
@@ -390,10 +389,8 @@ impl Submit {
         if head >= turn.saturating_add(self.clock.schedule().slot_seconds) {
             return Ok(());
         }
-        let call = json!({ "from": self.account.address(), "to": self.contracts.attestation_center, "data": data });
-        let pending: Result<Bytes, RpcError> =
-            self.rpc.ask_for(Request::new("eth_call", &json!([call, "pending"]))).await;
-        match pending {
+        let call = EthCall::new(self.contracts.attestation_center, data.clone()).sent_by(self.account.address());
+        match self.rpc.execute(&call, BlockId::pending()).await {
             Err(RpcError::Reverted(reason)) if call::is_done(&reason) => Err(SubmitError::NotYet(head + 1)),
             // If the endpoint has no pending state, the dry run decides.
             _ => Ok(()),

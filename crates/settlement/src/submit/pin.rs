@@ -5,26 +5,18 @@ use std::time::{Duration, Instant};
 
 use alloy::eips::BlockNumHash;
 use alloy::eips::eip2935::{HISTORY_SERVE_WINDOW, HISTORY_STORAGE_ADDRESS};
-use alloy::primitives::{B256, U256};
-use ditto_chain::{Answer, Heads, Request, Rpc};
+use alloy::primitives::{Bytes, U256, bytes};
+use ditto_chain::{Answer, Header, Heads, Request, Rpc, StateOverrides};
 use ditto_protocol::proposal::Pin;
-use ditto_tx::decode;
-use serde::Deserialize;
-use serde_json::{Value, json};
 
 use super::{InFlight, SubmitError};
 use crate::batch::Certified;
-
-#[derive(Deserialize)]
-struct Block {
-    hash: B256,
-}
 
 /// A check older than this is repeated. Longer than a distant endpoint's answer, and shorter than the wait for a
 /// request that times out.
 const STALE_CHECK: Duration = Duration::from_secs(2);
 /// EIP-2935's getter without its check of the range: returns the storage at `calldata % 8191`.
-const ANY_HISTORY: &str = "0x611fff5f3506545f5260205ff3";
+const ANY_HISTORY: Bytes = bytes!("611fff5f3506545f5260205ff3");
 
 pub(super) fn target_pin(chain: u64, certified: &Certified) -> Option<&Pin> {
     certified.batch.proposed.pins.iter().find(|pin| pin.chain_id == chain)
@@ -36,10 +28,9 @@ pub(super) fn is_fresh(chain: u64, certified: &Certified, head: Option<u64>) -> 
 }
 
 /// A call at the latest block cannot read that block's hash, which the next block can. This state override adds it.
-pub(super) fn history_override(chain: u64, certified: &Certified) -> Option<(String, Value)> {
-    let pin = target_pin(chain, certified)?;
-    let key = B256::from(U256::from(pin.number % HISTORY_SERVE_WINDOW as u64)).to_string();
-    Some((HISTORY_STORAGE_ADDRESS.to_string(), json!({ "code": ANY_HISTORY, "stateDiff": { key: pin.hash } })))
+pub(super) fn with_history(state: StateOverrides, pin: &Pin) -> StateOverrides {
+    let slot = U256::from(pin.number % HISTORY_SERVE_WINDOW as u64);
+    state.with_code(HISTORY_STORAGE_ADDRESS, &ANY_HISTORY).with_storage(HISTORY_STORAGE_ADDRESS, slot, pin.hash)
 }
 
 /// Asks the endpoint, because the last known head may be a poll old. Call it right before sending.
@@ -79,13 +70,13 @@ pub(super) async fn ask_checked(
     let requests = first_check.into_iter().chain(requests).chain([block()]).collect();
     let mut answers = rpc.ask_all(requests).await.into_iter();
     if is_fresh {
-        compare(pin, decode(rpc, answers.next())?)?;
+        compare(pin, rpc.decode(answers.next())?)?;
     }
-    compare(pin, decode(rpc, answers.next_back())?)?;
+    compare(pin, rpc.decode(answers.next_back())?)?;
     Ok(answers.collect())
 }
 
-fn compare(pin: &Pin, canonical: Option<Block>) -> Result<(), SubmitError> {
+fn compare(pin: &Pin, canonical: Option<Header>) -> Result<(), SubmitError> {
     match canonical {
         Some(block) if block.hash == pin.hash => Ok(()),
         Some(_) => Err(SubmitError::WouldRevert(format!("a reorganisation replaced its pin, block {}", pin.number))),
@@ -103,7 +94,7 @@ pub(crate) async fn may_resend_each(rpc: &Rpc, flights: &[&InFlight]) -> Vec<boo
     let pins: Vec<Option<&Pin>> = flights.iter().map(|flight| pin_to_check(rpc.chain(), flight)).collect();
     let requests = pins.iter().flatten().map(|pin| Request::block(pin.number)).collect();
     let mut answers = rpc.ask_all(requests).await.into_iter();
-    let mut is_canonical = |pin: &Pin| decode(rpc, answers.next()).is_ok_and(|block| compare(pin, block).is_ok());
+    let mut is_canonical = |pin: &Pin| rpc.decode(answers.next()).is_ok_and(|block| compare(pin, block).is_ok());
     pins.into_iter().map(|pin| pin.is_none_or(&mut is_canonical)).collect()
 }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Bytes;
-use ditto_tx::{NextBlock, Private, decode};
+use ditto_tx::{NextBlock, Private};
 
 use super::backlog::ChainView;
 use super::trial::Trial;
@@ -54,7 +54,7 @@ impl Submit {
         let view = view?;
         let (trial, answers) = dry_run_result?;
         let mut answers = answers.into_iter();
-        self.backlog.reverting.check(certified, self.clock.schedule(), decode(&self.rpc, answers.next()))?;
+        self.backlog.reverting.check(certified, self.clock.schedule(), self.rpc.decode(answers.next()))?;
         let mut next_block = None;
         if has_builders {
             let mut next = NextBlock::decode(&self.rpc, answers)?;

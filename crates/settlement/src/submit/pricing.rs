@@ -13,10 +13,8 @@
 use std::sync::atomic::Ordering;
 
 use alloy::primitives::U256;
-use ditto_chain::Request;
 use ditto_protocol::terms::DataPrice;
 use ditto_tx::{FeeRule, Fees, Pool, Submission};
-use serde_json::json;
 
 use super::backlog::ChainView;
 use super::trial::Trial;
@@ -118,7 +116,7 @@ impl Submit {
     /// endpoint has the method, and one that is down is noticed when sending.
     pub(super) async fn suggested_tip(&self) -> u64 {
         let request = async {
-            let answer = self.rpc.ask_for(Request::new("eth_maxPriorityFeePerGas", &json!([]))).await;
+            let answer = self.rpc.suggested_tip().await;
             Ok::<U256, !>(answer.unwrap_or_default())
         };
         let Ok(tip) = self.offered.get(self.head(), request).await;

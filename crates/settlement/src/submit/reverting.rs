@@ -6,14 +6,13 @@
 use std::collections::{BTreeMap, HashMap};
 use std::ops::Range;
 
-use alloy::primitives::{Address, Bytes, U64, U256};
+use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolCall;
-use ditto_chain::{CallSequence, Request, RpcError, StepResult};
+use ditto_chain::{CallSequence, EthCall, LATEST, Request, RpcError, StateOverrides, StepResult};
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::network::PAUSE_SLOTS;
 use ditto_protocol::verdict::Verdict;
 use parking_lot::Mutex;
-use serde_json::json;
 
 use super::error::SubmitError;
 use super::gas::GAS_CAP;
@@ -41,8 +40,8 @@ struct Held {
 pub(super) fn request(certified: &Certified, entry_point: Address) -> Request {
     let steps = certified.approved_operations().map(CallSequence::Step::from).collect();
     let data = Bytes::from(CallSequence::runCall { steps, untilSuccess: true }.abi_encode());
-    let code = json!({ entry_point.to_string(): { "code": CallSequence::DEPLOYED_BYTECODE } });
-    Request::new("eth_call", &json!([{ "to": entry_point, "data": data, "gas": U64::from(GAS_CAP) }, "latest", code]))
+    let code = StateOverrides::default().with_code(entry_point, &CallSequence::DEPLOYED_BYTECODE);
+    Request::execute_with(&EthCall::new(entry_point, data).with_gas(GAS_CAP), LATEST, &code)
 }
 
 impl Reverting {

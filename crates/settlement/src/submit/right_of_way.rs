@@ -10,19 +10,18 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use alloy::primitives::{Address, Bytes, U256};
-use alloy::sol_types::SolCall;
+use alloy::primitives::Address;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
-use ditto_chain::{Request, Rpc, RpcError};
+use ditto_chain::{LATEST, Rpc, RpcError};
 use ditto_p2p::{PeerInfo, Role};
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::committee::Eligibility;
-use serde_json::json;
 use tokio::sync::{OnceCell, watch};
 
 use crate::batch::Batch;
 use crate::config::StandbyConfig;
 use crate::governance::Governance;
+use crate::submit::SubmitError;
 pub use crate::submit::error::NoTurn;
 
 /// When this node may submit.
@@ -55,12 +54,7 @@ impl ContractDeadline {
     /// # Errors
     /// When it must be read and the endpoint does not answer.
     pub async fn seconds(&self, rpc: &Rpc, attestation_center: Address) -> Result<u64, RpcError> {
-        let read = async || {
-            let call = AttestationCenter::aggregatorDeadlineCall {}.abi_encode();
-            let params = json!([{ "to": attestation_center, "data": Bytes::from(call) }, "latest"]);
-            let seconds: U256 = rpc.ask_for(Request::new("eth_call", &params)).await?;
-            Ok::<_, RpcError>(u32::try_from(seconds).unwrap_or(u32::MAX))
-        };
+        let read = || rpc.view(attestation_center, &AttestationCenter::aggregatorDeadlineCall {}, LATEST);
         Ok(u64::from(*self.0.get_or_try_init(read).await?))
     }
 }
@@ -75,23 +69,7 @@ impl RightOfWay {
         }
     }
 
-    /// The second of the chain's time at which the standbys' turns begin.
-    ///
-    /// A quorum may come after the contract's `deadline`. A connected aggregator then still gets the next block, because a
-    /// standby may not see its transaction before that.
-    #[must_use]
-    pub fn first_turn(&self, schedule: SlotSchedule, batch: &Batch, deadline: u64) -> u64 {
-        let allowed = schedule.start_seconds(batch.slot()).saturating_add(deadline);
-        let is_aggregator = |peer: &PeerInfo| matches!(peer.role, Role::Aggregator(_));
-        match self {
-            Self::Member { peers, .. } if peers.borrow().iter().any(is_aggregator) => {
-                allowed.max(batch.seen_ms / 1_000 + 1)
-            }
-            _ => allowed,
-        }
-    }
-
-    /// Seconds between the first standby's turn and this node's; `None` if it may submit before the deadline.
+    /// Seconds between the contract's deadline and this node's turn; `None` if it may submit before the deadline.
     ///
     /// # Errors
     /// When the node has no turn: it is not a member, or another process uses its key.
@@ -130,6 +108,21 @@ pub fn rank_among_attesters(governance: &Governance, set_id: u32, slot: Slot, si
         set.members.iter().enumerate().filter(|(index, _)| electorate.eligibility(*index) == Eligibility::Attests);
     let attesters: HashSet<Address> = attesters.map(|(_, member)| member.signer).collect();
     set.standbys(slot).filter(|member| attesters.contains(&member.signer)).position(|member| member.signer == signer)
+}
+
+/// The second of the chain's time from which on a node may submit a batch of `slot`.
+///
+/// # Errors
+/// When that time has not come yet.
+pub fn not_before(
+    schedule: SlotSchedule,
+    batch: &Batch,
+    deadline: u64,
+    after: u64,
+    head_seconds: u64,
+) -> Result<u64, SubmitError> {
+    let at = schedule.start_seconds(batch.slot()).saturating_add(deadline).saturating_add(after);
+    if head_seconds >= at { Ok(at) } else { Err(SubmitError::NotYet(at)) }
 }
 
 #[cfg(test)]
@@ -173,27 +166,6 @@ mod tests {
         assert_eq!(right.after_deadline(&batch, own), Err(NoTurn::KeyInUse), "a copy of the operator");
         sets.replace(vec![]);
         assert_eq!(right.after_deadline(&batch, own), Err(NoTurn::NoMember), "the set is no longer accepted");
-    }
-
-    #[test]
-    fn a_connected_aggregator_gets_the_next_block_for_a_late_batch() {
-        let schedule = network().schedule();
-        let start = schedule.start_seconds(SLOT);
-        let seen_after = |ms| {
-            let proposed = propose(0, vec![task(1)]);
-            Batch::new(&domain(), proposed.id(&domain()), proposed, start * 1_000 + ms)
-        };
-        let (peers, watching) = watch::channel::<Arc<[PeerInfo]>>(Arc::new([]));
-        let governance = Governance::new(AcceptedSets::new());
-        let right = RightOfWay::Member { governance, step_seconds: 3, peers: watching };
-        let first_turns = || [100, 9_200].map(|ms| right.first_turn(schedule, &seen_after(ms), 6) - start);
-        assert_eq!(first_turns(), [6, 6]);
-        peers.send_replace(Arc::new([PeerInfo {
-            peer_id: Keypair::generate_ed25519().public().to_peer_id(),
-            role: Role::Aggregator([7; 20]),
-            address: "/ip4/127.0.0.1/tcp/1".parse().unwrap(),
-        }]));
-        assert_eq!(first_turns(), [6, 10]);
     }
 
     #[test]

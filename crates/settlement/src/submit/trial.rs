@@ -10,14 +10,12 @@
 use std::collections::BTreeMap;
 use std::sync::Once;
 
-use alloy::primitives::{Address, Bytes, U64, U256, address};
+use alloy::primitives::{Address, Bytes, U256, address};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::attestation_center::AttestationCenter::GasTerms;
 use ditto_chain::bindings::dry_run::DryRun;
-use ditto_chain::{Answer, Request, RpcError};
+use ditto_chain::{Answer, EthCall, LATEST, Request, RpcError, StateOverrides};
 use ditto_protocol::verdict::Verdict;
-use ditto_tx::decode;
-use serde_json::json;
 
 use self::probe::SubmitProbe;
 use super::{Submit, SubmitError, call, gas, pin};
@@ -81,7 +79,7 @@ impl Submit {
             self.gas_terms.read(&self.rpc, center, self.head()),
         );
         let mut answers = answers?.into_iter();
-        let required = match decode::<U256>(&self.rpc, answers.next()) {
+        let required = match self.rpc.decode::<U256>(answers.next()) {
             Err(RpcError::Reverted(data)) => return Err(SubmitError::WouldRevert(call::reason(&data))),
             required => required?.saturating_to(),
         };
@@ -194,11 +192,11 @@ impl Submit {
 
     async fn read_probe(&self, certified: &Certified, data: &Bytes, gas: u64, answer: Option<Answer>) -> Probed {
         let overhead = probe_gas(data, gas);
-        let mut answer = decode::<Bytes>(&self.rpc, answer);
+        let mut answer = self.rpc.decode::<Bytes>(answer);
         // Under EIP-8037, geth hides a call's gas beyond the cap from `gasleft()`. What works with less gas works with more.
         if matches!(answer, Err(RpcError::Reverted(_))) && gas.saturating_add(overhead) > call::GAS_CAP {
             let request = self.probe_request(certified, data, call::GAS_CAP.saturating_sub(overhead), overhead);
-            answer = decode(&self.rpc, self.ask_checked(certified, vec![request]).await?.pop());
+            answer = self.rpc.decode(self.ask_checked(certified, vec![request]).await?.pop());
         }
         match answer {
             Ok(returned) if returned.is_empty() => Ok(None),
@@ -234,20 +232,20 @@ impl Submit {
         let fee = U256::from(base.saturating_mul(8).saturating_add(1_000_000_000));
         let submitter = self.account.address();
         let overhead = overhead.saturating_add(ditto_tx::data_gas(self.rpc.chain(), data.len(), base));
-        let mut params = json!([
-            {
-                "from": CALLER, "to": submitter, "data": Bytes::from(call.abi_encode()),
-                "gas": U64::from(gas.saturating_add(overhead)), "maxFeePerGas": fee, "maxPriorityFeePerGas": "0x0",
-            },
-            "latest",
-            { submitter.to_string(): { "code": SubmitProbe::DEPLOYED_BYTECODE }, CALLER.to_string(): { "balance": CALLER_BALANCE } },
-        ]);
+        let call = EthCall {
+            max_fee_per_gas: Some(fee),
+            max_priority_fee_per_gas: Some(U256::ZERO),
+            ..EthCall::function(submitter, &call).sent_by(CALLER).with_gas(gas.saturating_add(overhead))
+        };
+        let mut state = StateOverrides::default()
+            .with_code(submitter, &SubmitProbe::DEPLOYED_BYTECODE)
+            .with_balance(CALLER, CALLER_BALANCE);
         if self.has_fresh_pin(certified)
-            && let Some((address, account)) = pin::history_override(self.rpc.chain(), certified)
+            && let Some(pin) = pin::target_pin(self.rpc.chain(), certified)
         {
-            params[2][address] = account;
+            state = pin::with_history(state, pin);
         }
-        Request::new("eth_call", &params)
+        Request::execute_with(&call, LATEST, &state)
     }
 
     /// Makes the call alone, for endpoints without state overrides. It shows reverts, but not submissions that
@@ -261,9 +259,9 @@ impl Submit {
         });
         let center = self.contracts.attestation_center;
         let from = self.account.address();
-        let params = json!([{ "from": from, "to": center, "data": data, "gas": U64::from(gas) }, "latest"]);
-        let answer = self.ask_checked(certified, vec![Request::new("eth_call", &params)]).await?.pop();
-        match decode::<Bytes>(&self.rpc, answer) {
+        let call = EthCall::new(center, data.clone()).sent_by(from).with_gas(gas);
+        let answer = self.ask_checked(certified, vec![Request::execute(&call, LATEST)]).await?.pop();
+        match self.rpc.decode::<Bytes>(answer) {
             Err(RpcError::Reverted(data)) => Err(revert_error(&data)),
             Err(error) => Err(error.into()),
             Ok(_) => Ok(Trial { gas, used: 0, earned: U256::ZERO }),
@@ -300,12 +298,9 @@ impl Submit {
                 operations: operations.collect(),
                 beneficiary: self.account.address(),
             };
-            let params = json!([
-                { "to": contracts.hook, "data": Bytes::from(call.abi_encode()), "gas": U64::from(ONE_BY_ONE_GAS) },
-                "latest",
-                { contracts.hook.to_string(): { "code": DryRun::DEPLOYED_BYTECODE } },
-            ]);
-            let returned: Bytes = self.rpc.ask_for(Request::new("eth_call", &params)).await?;
+            let call = EthCall::function(contracts.hook, &call).with_gas(ONE_BY_ONE_GAS);
+            let code = StateOverrides::default().with_code(contracts.hook, &DryRun::DEPLOYED_BYTECODE);
+            let returned: Bytes = self.rpc.ask_for(Request::execute_with(&call, LATEST, &code)).await?;
             let answers = DryRun::dryRunCall::abi_decode_returns(&returned).map_err(|error| {
                 SubmitError::Node(format!("an endpoint returned an unexpected result for the operations: {error}"))
             })?;

@@ -4,11 +4,11 @@
 //! on Ethereum: OP stack chains in the receipt's `l1Fee`; Arbitrum includes it in the gas, as `gasUsedForL1`. The
 //! income is the fees that the EntryPoint charges the accounts and pays to its caller, the submitter.
 
-use alloy::primitives::{Address, LogData, U256};
+use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolEvent;
+use ditto_chain::Receipt;
 use ditto_chain::bindings::EntryPoint;
 use ditto_stake::bindings::treasury::Rewards::Funded;
-use ditto_tx::Receipt;
 use metrics::{Unit, counter, describe_counter};
 
 const COST: &str = "ditto_aggregator_submission_cost_gwei_total";
@@ -31,10 +31,11 @@ impl Costs {
     pub fn of(receipt: &Receipt, entry_point: Address) -> Self {
         let price = receipt.effective_gas_price;
         let data_gas = receipt.gas_used_for_l1.unwrap_or_default().min(receipt.gas_used);
-        let events = receipt.logs.iter().filter(|log| log.address == entry_point).filter_map(|log| {
-            let data = LogData::new(log.topics.clone(), log.data.clone())?;
-            EntryPoint::UserOperationEvent::decode_log_data(&data).ok()
-        });
+        let events = receipt
+            .logs
+            .iter()
+            .filter(|log| log.address() == entry_point)
+            .filter_map(|log| EntryPoint::UserOperationEvent::decode_log_data(log.data()).ok());
         let earned = events.fold(U256::ZERO, |sum, event| sum.saturating_add(event.actualGasCost));
         Self {
             execution: price.saturating_mul(u128::from(receipt.gas_used - data_gas)),
@@ -59,9 +60,8 @@ pub(crate) fn count_service_fee(receipt: &Receipt, entry_point: Address, chain: 
 
 /// The hook pays the fee after the last operation. An operation's own calls could imitate the event.
 fn service_fee(receipt: &Receipt, entry_point: Address) -> u128 {
-    let after_operations = receipt.logs.iter().rev().take_while(|log| log.address != entry_point);
-    let payments =
-        after_operations.filter_map(|log| Funded::decode_raw_log(log.topics.iter().copied(), &log.data).ok());
+    let after_operations = receipt.logs.iter().rev().take_while(|log| log.address() != entry_point);
+    let payments = after_operations.filter_map(|log| Funded::decode_log_data(log.data()).ok());
     payments.fold(U256::ZERO, |sum, paid| sum.saturating_add(paid.amount)).saturating_to()
 }
 
@@ -116,8 +116,7 @@ mod tests {
         let funded = |amount: u64| {
             let event = Funded { from: Address::ZERO, amount: U256::from(amount) }.encode_log_data();
             let mut log = receipt.logs[1].clone();
-            log.topics = event.topics().to_vec();
-            log.data = event.data;
+            log.inner.data = event;
             log
         };
         let imitated = funded(1_000);

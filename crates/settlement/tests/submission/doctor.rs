@@ -1,6 +1,6 @@
 //! `doctor`'s checks of the endpoint, the subscription and the builders.
 
-use ditto_chain::{ChainConfig, Request, read_head};
+use ditto_chain::{ChainConfig, LATEST, Request, read_head};
 use ditto_core::doctor::{Findings, Status};
 use ditto_settlement::{Role, examine_latency};
 use ditto_support::builder::Builder;
@@ -17,7 +17,7 @@ async fn a_missing_subscription_and_a_broken_builder_are_warnings() {
     let broken = format!("{}/SECRET", down.url);
     let builders = Some([&builder.url, node, &broken].map(|url| url.as_str().into()).into());
     let submission = SubmissionConfig { builders, ..quick() };
-    let head = read_head(&chain.rpc, Request::latest_block()).await.unwrap();
+    let head = read_head(&chain.rpc, Request::header(LATEST)).await.unwrap();
     for (ws, subscription) in [(None, Status::Ok), (Some(vec![broken.as_str().into()]), Status::Warn)] {
         let chains = [(CHAIN, ChainConfig { ws, ..ChainConfig::new(vec![node.as_str().into()]) })].into();
         let mut findings = Findings::default();

@@ -3,12 +3,11 @@
 use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, B256, U64};
+use alloy::primitives::{Address, B256};
 use alloy::sol_types::SolEvent;
-use ditto_chain::{Batcher, LogEntry, LogFilter, Request, Rpc, RpcError, SetReader};
+use ditto_chain::{Batcher, LATEST, LogEntry, LogFilter, Rpc, RpcError, SetReader};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::consent::SigningDomain;
-use serde::Deserialize;
 
 use crate::bindings::handler::InternalTaskHandler::RewardsRoot;
 use crate::bindings::treasury::Rewards::{EpochCertified, epochEndCall, epochSecondsCall, lastCertifiedCall};
@@ -142,9 +141,7 @@ impl RewardsReader {
 
     /// The latest block. The values read at it are fixed since the epoch's end, and nodes do not keep old states.
     pub(crate) async fn latest(&self) -> Result<BlockNumHash, RpcError> {
-        let request = Request::latest_block();
-        let block: Latest = self.chain.rpc().ask_for(request).await?;
-        Ok(BlockNumHash { number: block.number.to(), hash: block.hash })
+        Ok(self.chain.rpc().header(LATEST).await?.num_hash())
     }
 
     /// Logs of the contracts that decide on earnings, on the chain that ends in `anchor`.
@@ -163,10 +160,4 @@ impl RewardsReader {
 /// The last epoch of the next root.
 pub(crate) fn last_due(epochs: Epochs, over_by: u64, certified: u64) -> u64 {
     epochs.at(over_by).saturating_sub(1).min(certified + MAX_EPOCHS)
-}
-
-#[derive(Deserialize)]
-struct Latest {
-    number: U64,
-    hash: B256,
 }

@@ -3,10 +3,8 @@
 use alloy::primitives::{Address, Bytes, LogData};
 use alloy::sol_types::{SolEvent, SolValue};
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
-use ditto_chain::{LogEntry, is_submission};
+use ditto_chain::{LogEntry, Transaction, is_submission};
 use ditto_protocol::consent::{Proposal, SigningDomain};
-
-use crate::reads::Transaction;
 
 /// A proposal has eight fields of fixed size, and stands directly behind the function's selector.
 const PROPOSAL_BYTES: usize = 8 * 32;
@@ -42,7 +40,7 @@ impl Certified {
         domain: &SigningDomain,
         relayed: Option<Proposal>,
     ) -> Option<Self> {
-        let Transaction { from, input } = transaction;
+        let Transaction { from, input, .. } = transaction;
         let calls = input.windows(4 + PROPOSAL_BYTES).filter(|call| is_submission(call));
         let mut proposals = relayed.into_iter().chain(calls.filter_map(|call| Proposal::abi_decode(&call[4..]).ok()));
         let proposal = proposals.find(|proposal| domain.proposal_digest(proposal) == event.proposal)?;

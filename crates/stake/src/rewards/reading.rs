@@ -8,14 +8,14 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, U256};
 use alloy::sol_types::{SolEvent, SolValue};
 use ditto_chain::bindings::attestation_center::AttestationCenter::{BatchCertified, ProposalRelayed};
-use ditto_chain::{LogEntry, Request, RpcError};
+use ditto_chain::{Header, LogEntry, Request, RpcError, Transaction};
 use ditto_protocol::consent::Proposal;
 use ditto_protocol::edition::EditionStarts;
 use ditto_protocol::operators::OperatorSet;
 use futures::{StreamExt, TryStreamExt};
 
 use crate::bindings::treasury::Rewards::{maxGasRewardedCall, ratesOfCall};
-use crate::reads::{Transaction, batched};
+use crate::reads::batched;
 use crate::rewards::books::{MAX_EPOCHS, RewardsReader, last_due};
 use crate::rewards::certified::event;
 use crate::rewards::roots::Roots;
@@ -28,12 +28,6 @@ const STEP_BLOCKS: u64 = 16_000;
 const STEP_PAGES: u64 = 8;
 /// Transactions that are requested at once. Each has up to 128 KiB, and is not kept.
 const CONCURRENT_TRANSACTIONS: usize = 16;
-
-#[derive(serde::Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Header {
-    base_fee_per_gas: U256,
-}
 
 /// A certificate's event, with what its earnings depend on.
 struct FetchedCertificate {
@@ -113,9 +107,9 @@ impl EpochReader<'_> {
         max_gas: u32,
     ) -> Result<FetchedCertificate, RpcError> {
         let block = log.block_number;
-        let transaction = Transaction::read(&self.reader.chain, log.transaction_hash).await?;
+        let transaction = batched(&self.reader.chain, Request::transaction(log.transaction_hash)).await?;
         let header: Header = batched(&self.reader.chain, Request::block(block)).await?;
-        let max_pay = header.base_fee_per_gas.saturating_mul(U256::from(max_gas)).saturating_to();
+        let max_pay = U256::from(header.base_fee()).saturating_mul(U256::from(max_gas)).saturating_to();
         Ok(FetchedCertificate { event, block, transaction, max_pay })
     }
 

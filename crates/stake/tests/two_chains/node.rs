@@ -24,7 +24,7 @@ impl Node {
     }
 
     pub async fn ask(&self, method: &'static str, params: Value) -> Value {
-        let answer = self.rpc.ask(Request::new(method, &params)).await.unwrap_or_else(|e| panic!("{method}: {e}"));
+        let answer = self.rpc.ask(Request::raw(method, &params)).await.unwrap_or_else(|e| panic!("{method}: {e}"));
         serde_json::from_str(answer.get()).unwrap()
     }
 

@@ -8,15 +8,15 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use alloy::eips::BlockId;
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use anyhow::{Context, bail};
-use ditto_chain::{Request, Rpc, RpcError};
+use ditto_chain::{LATEST, Request, Rpc, RpcError, Transaction};
 use ditto_system::{Instant, sleep};
 use serde::Deserialize;
-use serde_json::json;
 
 use super::{Intent, Sender, TRIES};
-use crate::lookup::{self, Search, decode};
+use crate::lookup::{self, Search};
 use crate::pool::Pool;
 use crate::submission::{Signed, Submission};
 use crate::{Fees, NodeReply, Response};
@@ -33,39 +33,22 @@ pub(super) struct Continued {
     pub rival: Option<B256>,
 }
 
-/// The fields of a pending or mined transaction that are used. System transactions of rollups omit some.
-#[derive(Clone, Debug, Default, Deserialize)]
-#[serde(default, rename_all = "camelCase")]
-pub(super) struct Transaction {
-    hash: B256,
-    from: Address,
-    nonce: Option<U64>,
-    to: Option<Address>,
-    value: U256,
-    input: Bytes,
-    gas_price: Option<U256>,
-    max_fee_per_gas: Option<U256>,
-    max_priority_fee_per_gas: Option<U256>,
+/// Whether a transaction makes this call.
+pub(super) fn fulfils(sent: &Transaction, intent: &Intent) -> bool {
+    sent.to == Some(intent.to) && sent.value == intent.value && sent.input == intent.data
 }
 
-impl Transaction {
-    /// Whether it makes the same call.
-    pub fn fulfils(&self, intent: &Intent) -> bool {
-        self.to == Some(intent.to) && self.value == intent.value && self.input == intent.data
-    }
+fn continued(sent: &Transaction, intent: &Intent, nonce: u64, gas: u64) -> Continued {
+    Continued { submission: adopt(sent, nonce, gas), rival: (!fulfils(sent, intent)).then_some(sent.hash) }
+}
 
-    fn continued(&self, intent: &Intent, nonce: u64, gas: u64) -> Continued {
-        Continued { submission: self.adopt(nonce, gas), rival: (!self.fulfils(intent)).then_some(self.hash) }
-    }
-
-    /// A submission that continues it. Its signed bytes are unknown, so it can be replaced but not sent again.
-    pub fn adopt(&self, nonce: u64, gas: u64) -> Submission {
-        let fee = |fee: Option<U256>| fee.or(self.gas_price).unwrap_or_default().saturating_to();
-        let max_fee = fee(self.max_fee_per_gas);
-        let priority_fee = fee(self.max_priority_fee_per_gas);
-        let signed = Signed { hash: self.hash, raw: Bytes::new(), max_fee, priority_fee, at_ms: 0, cancels: false };
-        Submission { signed: vec![signed], ..Submission::prepared(nonce, gas, 1) }
-    }
+/// A submission that continues a transaction. Its signed bytes are unknown, so it can be replaced but not sent again.
+pub(super) fn adopt(sent: &Transaction, nonce: u64, gas: u64) -> Submission {
+    let fee = |fee: Option<U256>| fee.or(sent.gas_price).unwrap_or_default().saturating_to();
+    let max_fee = fee(sent.max_fee_per_gas);
+    let priority_fee = fee(sent.max_priority_fee_per_gas);
+    let signed = Signed { hash: sent.hash, raw: Bytes::new(), max_fee, priority_fee, at_ms: 0, cancels: false };
+    Submission { signed: vec![signed], ..Submission::prepared(nonce, gas, 1) }
 }
 
 /// The nonces that were seen pending, and that this sender did not use.
@@ -92,9 +75,9 @@ impl Earlier {
 
 /// The nonces of the account's pending transactions.
 pub(super) async fn pending(rpc: &Rpc, address: Address) -> Result<Range<u64>, RpcError> {
-    let requests = vec![lookup::count(address, "latest"), lookup::count(address, "pending")];
+    let requests = vec![Request::nonce(address, LATEST), Request::nonce(address, BlockId::pending())];
     let mut answers = rpc.ask_all(requests).await.into_iter();
-    Ok(decode::<U64>(rpc, answers.next())?.to()..decode::<U64>(rpc, answers.next())?.to())
+    Ok(rpc.decode::<U64>(answers.next())?.to()..rpc.decode::<U64>(answers.next())?.to())
 }
 
 impl Sender {
@@ -117,11 +100,11 @@ impl Sender {
         if let Some(own) = self.recorded(intent).await
             && let Some(nonce) = own.nonce.map(|nonce| nonce.to()).filter(|nonce| earlier.contains_key(nonce))
         {
-            return Ok(Some(own.continued(intent, nonce, gas)));
+            return Ok(Some(continued(&own, intent, nonce, gas)));
         }
         let pool = self.pooled_transactions(earlier.keys().copied().collect()).await;
-        if let Some((nonce, same)) = pool.iter().find(|(_, transaction)| transaction.fulfils(intent)) {
-            return Ok(Some(same.continued(intent, *nonce, gas)));
+        if let Some((nonce, same)) = pool.iter().find(|(_, transaction)| fulfils(&transaction, intent)) {
+            return Ok(Some(continued(&same, intent, *nonce, gas)));
         }
         if earlier.values().any(Option::is_none) {
             (self.attempts.tell)(&format!("not sent yet: waiting for an earlier transaction of {address}"));
@@ -139,8 +122,8 @@ impl Sender {
                 Some(transaction) => transaction,
                 None => self.await_earlier(what, nonce, deadline).await?,
             };
-            if transaction.fulfils(intent) {
-                return Ok(Some(transaction.continued(intent, nonce, gas)));
+            if fulfils(&transaction, intent) {
+                return Ok(Some(continued(&transaction, intent, nonce, gas)));
             }
             self.earlier.lock().nonces.insert(nonce, Some(transaction));
         }
@@ -157,16 +140,16 @@ impl Sender {
     async fn recorded(&self, intent: &Intent) -> Option<Transaction> {
         let record = self.attempts.read()?;
         let found = self.by_hash(&record.hashes).await?;
-        (found.fulfils(intent) || record.purpose == self.attempts.purpose(intent)).then_some(found)
+        (fulfils(&found, intent) || record.purpose == self.attempts.purpose(intent)).then_some(found)
     }
 
     /// The last of the account's transactions with these hashes that the endpoint returns. A pool forgets one that was
     /// replaced.
     pub(super) async fn by_hash(&self, hashes: &[B256]) -> Option<Transaction> {
-        let request = |hash| Request::new("eth_getTransactionByHash", &json!([hash]));
+        let request = |hash: &B256| Request::transaction(*hash);
         let answers = self.rpc.ask_all(hashes.iter().rev().map(request).collect()).await;
         // An error counts like `null`: the endpoint does not show that transaction.
-        let mut found = answers.into_iter().filter_map(|answer| decode::<Transaction>(&self.rpc, Some(answer)).ok());
+        let mut found = answers.into_iter().filter_map(|answer| self.rpc.decode::<Transaction>(Some(answer)).ok());
         found.find(|transaction| transaction.from == self.address())
     }
 
@@ -211,7 +194,7 @@ impl Sender {
 
     /// Waits until a nonce is used, or until the deadline. A failed request is repeated, like one that shows it unused.
     async fn is_mined_by(&self, nonce: u64, deadline: Instant) -> bool {
-        while !lookup::count_at(&self.rpc, self.address(), "latest").await.is_ok_and(|mined| mined > nonce) {
+        while !self.rpc.nonce(self.address(), LATEST).await.is_ok_and(|mined| mined > nonce) {
             if Instant::now() >= deadline {
                 return false;
             }
@@ -229,16 +212,16 @@ impl Sender {
         }
         let rpc = &self.rpc;
         let address = self.address();
-        let mut requests = vec![Request::new("txpool_contentFrom", &json!([address]))];
+        let mut requests = vec![Request::pool_content(address)];
         for nonce in &nonces {
-            requests.push(Request::new("eth_getTransactionBySenderAndNonce", &json!([address, U64::from(*nonce)])));
+            requests.push(Request::transaction_with_nonce(address, *nonce));
         }
         let mut answers = rpc.ask_all(requests).await.into_iter();
         // Errors are expected, because an endpoint may have either method or neither.
-        let mut content: Content = decode(rpc, answers.next()).unwrap_or_default();
+        let mut content: Content = rpc.decode(answers.next()).unwrap_or_default();
         let mut found = BTreeMap::new();
         for nonce in nonces {
-            let transaction = match decode::<Transaction>(rpc, answers.next()) {
+            let transaction = match rpc.decode::<Transaction>(answers.next()) {
                 Ok(transaction) => Some(transaction),
                 Err(_) => content.pending.remove(&nonce),
             };

@@ -3,10 +3,12 @@
 //! A command waits up to three minutes. If a block leaves the transaction out, it is replaced with fees 25 percent
 //! higher, at most every ten seconds and up to twice the first offer.
 
+use alloy::eips::BlockId;
 use alloy::rpc::types::TransactionReceipt;
 use anyhow::{Context, bail};
 use ditto_system::{Instant, now_ms, sleep};
 
+use super::earlier::{adopt, fulfils};
 use super::{Intent, Payer, Sender};
 use crate::pool::Pool;
 use crate::{Fees, NodeReply, Poll, Response, SentAt, Status, Submission, Tracker, lookup};
@@ -50,8 +52,8 @@ impl Sender {
                 Status::Mined(receipt) => bail!("{what}: transaction {} failed on the chain", receipt.transaction_hash),
                 Status::Lost => match self.mined_with(nonce).await {
                     // A wallet, or another attempt, raised the fee of the same call.
-                    Some(other) if other.fulfils(intent) && !late => {
-                        submission = other.adopt(nonce, submission.gas);
+                    Some(other) if fulfils(&other, intent) && !late => {
+                        submission = adopt(&other, nonce, submission.gas);
                         tracker = Tracker::default();
                     }
                     // Not sent again automatically: the other transaction may have had the same purpose.
@@ -123,7 +125,7 @@ impl Sender {
         if !watch.was_shown {
             return false;
         }
-        match lookup::count_at(&self.rpc, self.address(), "pending").await {
+        match self.rpc.nonce(self.address(), BlockId::pending()).await {
             Ok(pending) => pending > submission.nonce,
             // Without an answer, a replacement might outbid somebody else's transaction.
             Err(_) => true,

@@ -5,10 +5,8 @@
 
 use std::time::Duration;
 
-use alloy::primitives::U64;
-use ditto_chain::{Request, Rpc, RpcError};
+use ditto_chain::{EthCall, Rpc, RpcError};
 use ditto_system::{Instant, sleep};
-use serde_json::{Value, json};
 
 /// The longest wait for a block. The transaction is mined, so the command goes on after it.
 const PATIENCE: Duration = Duration::from_secs(15);
@@ -20,7 +18,7 @@ pub(super) async fn await_block(rpc: &Rpc, block: u64, poll: Duration) {
     let deadline = Instant::now() + PATIENCE;
     let mut agreeing = 0;
     while agreeing < AGREEING_ANSWERS && Instant::now() < deadline {
-        match latest(rpc).await {
+        match rpc.block_number().await {
             Ok(latest) if latest >= block => agreeing += 1,
             Ok(_) => {
                 agreeing = 0;
@@ -34,20 +32,12 @@ pub(super) async fn await_block(rpc: &Rpc, block: u64, poll: Duration) {
 
 /// Estimates a call on a state that has this block. On an earlier one it could fail, or cost too little because its
 /// contract does not exist yet.
-pub(super) async fn estimate_after(rpc: &Rpc, call: &Value, block: u64) -> Result<u64, RpcError> {
-    let block = U64::from(latest(rpc).await?.max(block));
+pub(super) async fn estimate_after(rpc: &Rpc, call: &EthCall, block: u64) -> Result<u64, RpcError> {
+    let block = rpc.block_number().await?.max(block);
     // The client repeats a request whose block a backend lacks.
-    match estimate(rpc, &json!([call, block])).await {
+    match rpc.estimate_gas(call, Some(block.into())).await {
         // Some nodes take no block, and their errors differ. A revert is not such an error.
-        Err(RpcError::Node { .. }) => estimate(rpc, &json!([call])).await,
+        Err(RpcError::Node { .. }) => rpc.estimate_gas(call, None).await,
         estimate => estimate,
     }
-}
-
-pub(super) async fn estimate(rpc: &Rpc, parameters: &Value) -> Result<u64, RpcError> {
-    Ok(rpc.ask_for::<U64>(Request::new("eth_estimateGas", parameters)).await?.to())
-}
-
-async fn latest(rpc: &Rpc) -> Result<u64, RpcError> {
-    Ok(rpc.ask_for::<U64>(Request::new("eth_blockNumber", &json!([]))).await?.to())
 }

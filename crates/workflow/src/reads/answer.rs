@@ -13,11 +13,10 @@
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::serde::quantity;
-use ditto_chain::{Anchor, Batcher, CALL_GAS, LogFilter, Request, RpcError, at};
+use ditto_chain::{Anchor, Batcher, CALL_GAS, EthCall, LogFilter, Request, RpcError, at};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox_api::{Read, ReadAnswer};
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 
 /// The sender of calls that name none.
 const FROM: Address = Address::ZERO;
@@ -70,27 +69,29 @@ fn request(read: &Read, pin: BlockNumHash) -> Request {
     let by_hash = Anchor::Hash(pin.hash);
     // The state to read, its parameters, and the block.
     let (state, block_id, anchor) = match read {
-        Read::Past { number, read } if *number != pin.number => {
-            (read.as_ref(), json!(format!("{number:#x}")), Anchor::Chain(pin))
-        }
+        Read::Past { number, read } if *number != pin.number => (read.as_ref(), (*number).into(), Anchor::Chain(pin)),
         Read::Past { read, .. } => (read.as_ref(), at(pin.hash), by_hash),
         _ => (read, at(pin.hash), by_hash),
     };
-    let call = |from, to, data| json!({ "from": from, "to": to, "data": data, "gas": CALL_GAS });
-    let (method, params, anchor) = match state {
-        Read::Call { to, data } => (CALL, json!([call(&FROM, to, data), block_id]), anchor),
-        Read::CallFrom { from, to, data } => (CALL, json!([call(from, to, data), block_id]), anchor),
-        Read::Balance { address } | Read::Code { address } => (read.method(), json!([address, block_id]), anchor),
-        Read::StorageAt { address, slot } => (read.method(), json!([address, slot, block_id]), anchor),
+    let call = |from: &Address, to: &Address, data: &[u8]| {
+        let call = EthCall::new(*to, data.to_vec()).sent_by(*from).with_gas(CALL_GAS.to());
+        Request::execute(&call, block_id)
+    };
+    let request = match state {
+        Read::Call { to, data } => call(&FROM, to, data),
+        Read::CallFrom { from, to, data } => call(from, to, data),
+        Read::Balance { address } => Request::balance(*address, block_id),
+        Read::Code { address } => Request::code(*address, block_id),
+        Read::StorageAt { address, slot } => Request::storage(*address, *slot, block_id),
         Read::Block { number: Some(number) } if *number != pin.number => {
             return Request::block(*number).anchored(Anchor::Chain(pin));
         }
         // The other reads concern the pinned block itself: its number is known, and its logs are read elsewhere.
         Read::Block { .. } | Read::BlockNumber | Read::Logs { .. } | Read::Past { .. } => {
-            ("eth_getBlockByHash", json!([pin.hash, false]), by_hash)
+            return Request::header(at(pin.hash)).anchored(by_hash);
         }
     };
-    Request::new(method, &params).anchored(anchor)
+    request.anchored(anchor)
 }
 
 /// A block as workflows see it, with [`ditto_sandbox_api::BLOCK_FIELDS`] in order.

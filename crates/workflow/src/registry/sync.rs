@@ -7,10 +7,9 @@ use alloy::primitives::B256;
 use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::registry::WorkflowRegistry::{WorkflowCancelled, WorkflowPublished};
-use ditto_chain::{Anchor, Batcher, LogFilter, Page, Request, Rpc, RpcError, batched_logs, page_blocks};
+use ditto_chain::{Anchor, Batcher, Header, LogFilter, Page, Request, Rpc, RpcError, at, batched_logs, page_blocks};
 use ditto_protocol::proposal::Pin;
 use futures::future::join;
-use serde::Deserialize;
 
 use super::Registry;
 use super::audit::Sample;
@@ -212,19 +211,14 @@ impl Registry {
 
 /// Fetches the block times of logs that have none.
 async fn block_times(rpc: &Rpc, logs: &[Log]) -> Result<HashMap<B256, u64>, RpcError> {
-    #[derive(Deserialize)]
-    struct Block {
-        #[serde(with = "alloy::serde::quantity")]
-        timestamp: u64,
-    }
     let unknown: BTreeSet<B256> =
         logs.iter().filter(|log| reported_time(log).is_none()).filter_map(|log| log.block_hash).collect();
-    let request = |hash: &B256| Request::new("eth_getBlockByHash", &serde_json::json!([hash, false]));
+    let request = |hash: &B256| Request::header(at(*hash));
     // Without anchors they share batches.
     let answers = rpc.ask_all(unknown.iter().map(request).collect()).await;
     let mut times = HashMap::new();
     for (hash, answer) in unknown.into_iter().zip(answers) {
-        let block: Block = match serde_json::from_str(answer?.get()) {
+        let block: Header = match serde_json::from_str(answer?.get()) {
             Ok(block) => block,
             // The anchor makes it retry past a lagging backend.
             Err(_) => rpc.ask_for(request(&hash).anchored(Anchor::Hash(hash))).await?,

@@ -56,7 +56,7 @@ impl Anvil {
 
     pub async fn ask<T: serde::de::DeserializeOwned>(&self, method: &'static str, params: Value) -> T {
         let answer =
-            self.rpc.ask(Request::new(method, &params)).await.unwrap_or_else(|error| panic!("{method}: {error}"));
+            self.rpc.ask(Request::raw(method, &params)).await.unwrap_or_else(|error| panic!("{method}: {error}"));
         serde_json::from_str(answer.get()).unwrap_or_else(|error| panic!("{method}: {error} in {answer}"))
     }
 

@@ -110,12 +110,12 @@ impl Chain {
         let config: ChainConfig = serde_json::from_value(json!({ "rpc": [anvil.url] })).unwrap();
         let rpc = Arc::new(Rpc::new(CHAIN, &config).unwrap());
         let mut left = 600;
-        while let Err(error) = rpc.ask(Request::new("eth_chainId", &json!([]))).await {
+        while let Err(error) = rpc.ask(Request::chain_id()).await {
             left -= 1;
             assert!(left > 0, "anvil does not answer at {}: {error}", anvil.url);
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
-        let owner: Vec<Address> = rpc.ask_for(Request::new("eth_accounts", &json!([]))).await.unwrap();
+        let owner: Vec<Address> = rpc.ask_for(Request::raw("eth_accounts", &json!([]))).await.unwrap();
         let owner = owner[0];
         let submitter = PrivateKeySigner::random();
         let genesis = now_ms() / 1000 - 1_000;
@@ -158,7 +158,7 @@ impl Chain {
     }
 
     pub async fn ask(&self, method: &'static str, params: serde_json::Value) -> serde_json::Value {
-        let answer = self.rpc.ask(Request::new(method, &params)).await.unwrap_or_else(|e| panic!("{method}: {e}"));
+        let answer = self.rpc.ask(Request::raw(method, &params)).await.unwrap_or_else(|e| panic!("{method}: {e}"));
         serde_json::from_str(answer.get()).unwrap()
     }
 

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use alloy::primitives::{B256, U256};
 use alloy::sol_types::SolEvent;
 use anyhow::{Context, ensure};
 use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowCancelled;
@@ -14,7 +13,6 @@ use ditto_sandbox_api::Call;
 use ditto_workflow::curated::Follow;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
-use serde_json::json;
 
 use super::deadlines::{Version, is_due_by_clock, leaves_items_to_owner};
 use crate::chain::following::content;
@@ -86,8 +84,7 @@ impl Lineage {
         if let Some(next) = next.filter(|next| next.takeover().is_some()) {
             return publication_time::exact(network, next.id).await.map(Some);
         }
-        let topics = [WorkflowCancelled::SIGNATURE_HASH, B256::from(U256::from(id))];
-        let filter = json!({ "address": network.contracts.registry, "topics": topics });
+        let filter = logs::of_workflow(network, WorkflowCancelled::SIGNATURE_HASH, id);
         let log = logs::last(network, &filter, network.block.number, PAGES).await?.ok_or(ReadError::MissingLog)?;
         recent::time_of_log(&network.rpc, &log).await.map(Some)
     }
@@ -150,8 +147,8 @@ async fn session_end(network: &Network, found: &Found) -> anyhow::Result<Option<
         return Ok(Some(session.validUntil.to()).filter(|end| *end != 0));
     }
     let workflow = &found.workflow;
-    let topics = [SessionRevoked::SIGNATURE_HASH, workflow.account.into_word(), workflow.sessionKey.into_word()];
-    let filter = json!({ "address": network.contracts.validator_module, "topics": topics });
+    let module = network.contracts.validator_module;
+    let filter = logs::of_session(&[module], &[SessionRevoked::SIGNATURE_HASH], workflow.account, workflow.sessionKey);
     let unknown = "the endpoint does not show when the session was revoked";
     let log = logs::last(network, &filter, network.block.number, PAGES).await?.context(unknown)?;
     recent::time_of_log(&network.rpc, &log).await.map(Some).context(unknown)
@@ -171,18 +168,32 @@ fn sheet(code: &[u8]) -> Option<Sheet> {
     Some(sheet.rows.iter().map(|row| (row.key.clone(), vec![row.call(sheet.token)])).collect())
 }
 
+/// Where a run stands after one of its operations.
+#[derive(Clone, Copy, PartialEq)]
+enum RunState {
+    Ended,
+    /// It continues, and has only skipped so far.
+    Uncounted,
+    /// It continues, and one of its operations has counted towards the limit.
+    Counted,
+}
+
 /// The slots of the operations that do not continue an earlier one. A revert may look like such a beginning.
 pub(crate) fn beginnings(operations: &[(Occurrence, Share)]) -> Vec<Slot> {
     let mut beginnings = Vec::new();
-    // While a run continues, whether one of its operations has counted towards the limit.
-    let mut has_counted = None;
+    let mut run = RunState::Ended;
     for (occurrence, share) in operations {
-        // Only the first operation of a run counts towards its limit.
-        if has_counted.is_none() || (share.makes_calls() && has_counted == Some(true)) {
+        // Only one operation of a run counts towards its limit.
+        if run == RunState::Ended || (run == RunState::Counted && share.makes_calls()) {
             beginnings.push(occurrence.slot);
-            has_counted = None;
         }
-        has_counted = share.leaves_events().then(|| has_counted == Some(true) || share.makes_calls());
+        run = if !share.leaves_events() {
+            RunState::Ended
+        } else if share.makes_calls() || run == RunState::Counted {
+            RunState::Counted
+        } else {
+            RunState::Uncounted
+        };
     }
     beginnings
 }

@@ -9,11 +9,9 @@ use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
 use anyhow::Context;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorded;
 use ditto_evaluator::{Part, Trailer};
 use ditto_protocol::task::{Occurrence, Share};
 use ditto_protocol::userop::lane_of;
-use serde_json::json;
 
 use super::Operation;
 use crate::chain::network::Network;
@@ -38,10 +36,8 @@ pub(super) async fn read(
     let Network { contracts, block, first_block, .. } = network;
     let from = block_search::after(network, since).await.context("the endpoint does not return old blocks")?;
     let modules = residence::modules(network).await.context("cannot read the module's predecessors")?;
-    let topic = account.into_word();
-    let trailers = json!({ "address": modules, "topics": [CursorRecorded::SIGNATURE_HASH, topic] });
-    let results =
-        json!({ "address": contracts.entry_point, "topics": [UserOperationEvent::SIGNATURE_HASH, null, topic] });
+    let trailers = operation_logs::trailers(&modules, account);
+    let results = operation_logs::results(contracts.entry_point, account);
     let at_once = |filter| logs::cached(network, filter, from.max(*first_block)..=block.number, 0);
     if let Ok((trailers, results)) = futures::try_join!(at_once(&trailers), at_once(&results)) {
         return Ok(matched(&modules, operations, &trailers.logs, &results.logs));

@@ -2,16 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use alloy::primitives::{Address, B256, Bytes, U256};
+use alloy::primitives::{Address, B256, U256};
 use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
 use anyhow::{Context, bail};
-use ditto_chain::Request;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_chain::{LogFilter, Receipt, Request, Transaction};
 use ditto_evaluator::Key;
 use futures::{StreamExt, stream};
-use serde::Deserialize;
-use serde_json::json;
 
 use super::ledger::Ledger;
 use super::nonces::Nonces;
@@ -21,7 +19,7 @@ use crate::chain::moved::{self, Moved, Payment, Transfer};
 use crate::chain::network::Network;
 use crate::chain::read_error::ReadError;
 use crate::chain::session_id::SessionId;
-use crate::chain::{block_search, logs};
+use crate::chain::{block_search, logs, operation_logs};
 
 /// Most transactions of an account that are examined, at one request each.
 const MAX_TRANSACTIONS: usize = 10_000;
@@ -146,18 +144,6 @@ fn attributed(keys: &[&Key], mut payments: Vec<Payment>) -> Attributed {
 /// Finds the transactions that spent the items' nonces. That leaves no log, so it searches the input of the account's
 /// operations, Safe transactions and transfers. A settlement through any other kind of transaction is not found.
 pub(crate) async fn owner_transactions(network: &Network, ledger: &Ledger) -> anyhow::Result<Vec<OwnerTransaction>> {
-    #[derive(Deserialize)]
-    struct Transaction {
-        input: Bytes,
-    }
-    #[derive(Deserialize)]
-    #[serde(rename_all = "camelCase")]
-    struct Receipt {
-        gas_used: U256,
-        effective_gas_price: U256,
-        /// A rollup's data fee.
-        l1_fee: Option<U256>,
-    }
     let is_spent = |item: &Item| matches!(item.outcome, Outcome::PaidLater | Outcome::Settled);
     let Some(first) = ledger.runs.iter().find(|run| run.items.iter().any(is_spent)) else { return Ok(Vec::new()) };
     let spent = Vec::from_iter(ledger.runs.iter().flat_map(|run| &run.items).filter(|item| is_spent(item)));
@@ -168,19 +154,12 @@ pub(crate) async fn owner_transactions(network: &Network, ledger: &Ledger) -> an
     let mut wanted = BTreeSet::from_iter(spent.iter().map(|item| item.payment));
     let mut found = Vec::new();
     for (block, hash) in candidates.into_iter().take(MAX_TRANSACTIONS) {
-        let request = |method| Request::new(method, &json!([hash]));
-        let Transaction { input } = network.rpc.ask_for(request("eth_getTransactionByHash")).await?;
+        let Transaction { input, .. } = network.rpc.ask_for(Request::transaction(hash)).await?;
         let named = input.windows(Address::len_bytes()).map(Address::from_slice);
         let items = Vec::from_iter(named.filter(|key| wanted.remove(key)));
         if !items.is_empty() {
-            let receipt: Receipt = network.rpc.ask_for(request("eth_getTransactionReceipt")).await?;
-            let fee = receipt.gas_used.saturating_mul(receipt.effective_gas_price);
-            found.push(OwnerTransaction {
-                hash,
-                block,
-                fee: fee.saturating_add(receipt.l1_fee.unwrap_or_default()),
-                items,
-            });
+            let receipt: Receipt = network.rpc.ask_for(Request::receipt(hash)).await?;
+            found.push(OwnerTransaction { hash, block, fee: receipt.fee(), items });
         }
         if wanted.is_empty() {
             break;
@@ -197,16 +176,15 @@ async fn candidates(
     since: u64,
 ) -> anyhow::Result<BTreeSet<(u64, B256)>> {
     let from = block_search::after(network, since).await.context("the endpoint does not return old blocks")?;
-    let operations = json!([UserOperationEvent::SIGNATURE_HASH, null, account.into_word()]);
     let mut filters = vec![
-        json!({ "address": network.contracts.entry_point, "topics": operations }),
-        json!({ "address": account, "topics": [ExecutionSuccess::SIGNATURE_HASH] }),
+        operation_logs::results(network.contracts.entry_point, account),
+        LogFilter::new([account]).topic([ExecutionSuccess::SIGNATURE_HASH]),
     ];
     let payments = || items.iter().filter_map(|item| item.amount(account)).take(MAX_ALTERNATIVES);
     let tokens = BTreeSet::from_iter(payments().filter_map(|payment| payment.token));
     let payers = BTreeSet::from_iter(payments().map(|payment| payment.from.into_word()));
     if !tokens.is_empty() {
-        filters.push(json!({ "address": tokens, "topics": [Transfer::SIGNATURE_HASH, payers] }));
+        filters.push(LogFilter::new(tokens).topic([Transfer::SIGNATURE_HASH]).topic(payers));
     }
     let mut all = BTreeSet::new();
     for filter in filters {

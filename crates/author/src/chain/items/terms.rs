@@ -8,7 +8,6 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::{
 };
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::policy::Policy;
-use serde_json::json;
 
 use super::ledger::Ledger;
 use crate::chain::index::MAX_REQUESTS;
@@ -47,8 +46,8 @@ impl Terms {
         };
         let modules = residence::modules(network).await.with_context(unknown)?;
         let last = async |events: &[B256]| {
-            let topics = json!([events, found.workflow.account.into_word(), found.workflow.sessionKey.into_word()]);
-            logs::last(network, &json!({ "address": modules, "topics": topics }), last_block, MAX_REQUESTS).await
+            let filter = logs::of_session(&modules, events, found.workflow.account, found.workflow.sessionKey);
+            logs::last(network, &filter, last_block, MAX_REQUESTS).await
         };
         let enabled = last(&[SessionEnabled::SIGNATURE_HASH]).await?.with_context(unknown)?;
         let session = SessionEnabled::decode_log_data(enabled.data())?.session;

@@ -8,7 +8,6 @@ use std::ops::Range;
 use alloy::primitives::{Address, B256, U256, b256, keccak256};
 use alloy::sol_types::SolValue;
 use ditto_chain::{Request, RpcError, at};
-use serde_json::json;
 
 use super::Bitmap;
 use crate::chain::cache::{self, Key};
@@ -76,11 +75,9 @@ impl Bitmap<'_> {
         }
         let request = |key: U256| {
             let slot = keccak256((self.account, keccak256((key, mapping).abi_encode())).abi_encode());
-            Request::new("eth_getStorageAt", &json!([module, slot, at(self.network.block.hash)]))
+            Request::storage(module, slot.into(), at(self.network.block.hash))
         };
-        let answers = self.network.rpc.ask_all(keys.into_iter().map(request).collect()).await;
-        let malformed = |error: serde_json::Error| RpcError::shape(self.network.rpc.chain(), error.to_string());
-        answers.into_iter().map(|answer| serde_json::from_str(answer?.get()).map_err(malformed)).collect()
+        self.network.rpc.ask_for_all(keys.into_iter().map(request).collect()).await
     }
 }
 

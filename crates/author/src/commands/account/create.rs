@@ -3,7 +3,7 @@
 use alloy::primitives::{Address, B256, Bytes, U256};
 use anyhow::{Context, ensure};
 use clap::Args;
-use ditto_chain::{Request, at};
+use ditto_chain::at;
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
 use ditto_tx::sender::{Intent, Sender};
 use serde_json::json;
@@ -129,7 +129,7 @@ async fn plan(network: &Network, options: &NewOptions, owner: Address) -> anyhow
         }
     }
     if let Some(wanted) = options.balance {
-        let balance = rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block.hash)]))).await?;
+        let balance = rpc.balance(account, at(block.hash)).await?;
         match wanted.0.saturating_sub(balance) {
             U256::ZERO => already.push(format!("a balance of {}", Amount(balance))),
             value => {

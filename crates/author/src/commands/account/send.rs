@@ -3,9 +3,8 @@
 use alloy::primitives::{Address, U256};
 use anyhow::{Context, anyhow, bail, ensure};
 use clap::Args;
-use ditto_chain::{Request, at};
+use ditto_chain::at;
 use ditto_core::address::parse_address;
-use serde_json::json;
 
 use crate::chain::network::Network;
 use crate::chain::rehearsal;
@@ -51,7 +50,7 @@ pub(crate) async fn run(options: &SendOptions) -> anyhow::Result<()> {
             let balance = balance.with_context(|| format!("--token: {token} does not answer as an ERC-20 token"))?;
             (balance, rehearsal::units(rpc, block.hash, &[token]).await.remove(&token))
         }
-        None => (rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block.hash)]))).await?, None),
+        None => (rpc.balance(account, at(block.hash)).await?, None),
     };
     let format = |amount: U256| match (token, &unit) {
         (None, _) => Amount(amount).to_string(),

@@ -3,9 +3,9 @@
 use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
 use alloy::sol_types::{SolCall, SolValue};
 use anyhow::bail;
+use ditto_chain::at;
 use ditto_chain::bindings::curators::{self, Curators};
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_chain::{Request, at};
 use ditto_core::terminal::with_causes;
 use ditto_evaluator::{Code, rendered};
 use ditto_tx::sender::Intent;
@@ -148,8 +148,7 @@ impl Curated<'_> {
             let call = WorkflowRegistry::publishPolicyCall { policy }.abi_encode();
             steps.push(step("publish the policy".into(), registry, call));
         }
-        let request = Request::new("eth_getCode", &json!([curators::ADDRESS, at(block.hash)]));
-        if rpc.ask_for::<Bytes>(request).await?.is_empty() {
+        if rpc.code(curators::ADDRESS, at(block.hash)).await?.is_empty() {
             let deploy = [&B256::ZERO[..], &Curators::BYTECODE].concat();
             steps.push(step(
                 "deploy the contract for curators, once for this chain".into(),

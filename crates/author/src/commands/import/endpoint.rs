@@ -3,7 +3,7 @@
 use alloy::primitives::{Address, Bytes};
 use alloy::sol_types::SolCall;
 use anyhow::Context;
-use ditto_chain::{ChainConfig, Request, Rpc};
+use ditto_chain::{ChainConfig, EthCall, LATEST, Rpc};
 use serde_json::json;
 
 use crate::chain::nodes::{self, RpcFlag};
@@ -29,12 +29,11 @@ impl Endpoint {
     }
 
     pub(super) async fn code(&self, contract: Address) -> anyhow::Result<Bytes> {
-        Ok(self.0.ask_for(Request::new("eth_getCode", &json!([contract, "latest"]))).await?)
+        Ok(self.0.code(contract, LATEST).await?)
     }
 
     pub(super) async fn call<C: SolCall>(&self, contract: Address, call: &C) -> anyhow::Result<C::Return> {
-        let call = json!({ "to": contract, "data": Bytes::from(call.abi_encode()) });
-        let answer: Bytes = self.0.ask_for(Request::new("eth_call", &json!([call, "latest"]))).await?;
+        let answer = self.0.execute(&EthCall::function(contract, call), LATEST).await?;
         let answer = C::abi_decode_returns_validate(&answer).ok();
         answer.with_context(|| format!("{contract} does not answer `{}` on chain {}", C::SIGNATURE, self.0.chain()))
     }

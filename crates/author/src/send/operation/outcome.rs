@@ -1,17 +1,16 @@
 //! Whether an owner's operation succeeds: in a rehearsal with its real gas limits, and on the chain.
 
-use alloy::primitives::{Address, Bytes, Log, U64};
+use alloy::primitives::{Address, Bytes, Log, U256};
 use alloy::rpc::types::TransactionReceipt;
 use alloy::sol_types::SolError;
 use anyhow::{Context, bail, ensure};
 use ditto_chain::bindings::EntryPoint as EntryPointReads;
-use ditto_chain::{OperationFailure, OutcomeDecoder, Request, Rpc, RpcError};
+use ditto_chain::{
+    BlockOverrides, EthCall, LATEST, OperationFailure, OutcomeDecoder, Request, Rpc, RpcError, Simulated, Simulation,
+};
 use ditto_tx::sender::TRANSACTION_GAS;
-use serde::Deserialize;
-use serde_json::{Value, json};
 
 use super::Signed;
-use crate::chain::rehearsal::Simulated;
 use crate::model::decoder::Decoder;
 use crate::model::units::grouped;
 use crate::send::gas::LIMITS;
@@ -23,9 +22,9 @@ impl Signed {
     /// When it would fail. The error gives the reason and the fix.
     pub(crate) async fn rehearse(&self, rpc: &Rpc, from: Address) -> anyhow::Result<()> {
         let what = &self.intent.what;
-        let call = json!({ "from": from, "to": self.intent.to, "data": self.intent.data, "gas": U64::from(self.gas) });
+        let call = EthCall::new(self.intent.to, self.intent.data.clone()).sent_by(from).with_gas(self.gas);
         if self.gas <= TRANSACTION_GAS {
-            return self.check_accepted(rpc, Request::new("eth_call", &json!([call, "latest"]))).await;
+            return self.check_accepted(rpc, Request::execute(&call, LATEST)).await;
         }
         ensure!(
             self.storage.is_dear(),
@@ -36,13 +35,12 @@ impl Signed {
         // geth's `eth_call` lets contracts use the reservoir, which a transaction does not.
         let result = match simulate_strictly(rpc, &call).await {
             Err(RpcError::Node { .. }) => {
-                return self.check_accepted(rpc, Request::new("eth_estimateGas", &json!([call]))).await;
+                return self.check_accepted(rpc, Request::estimate_gas(&call, None)).await;
             }
             result => result.with_context(|| what.clone())?,
         };
         ensure!(result.works(), "{what}: {}", refusal(&result.reason()));
-        let logs = result.logs.into_iter().map(|log| Log::new_unchecked(log.address, log.topics, log.data));
-        let Some(why) = self.failure(logs, &Decoder::standard())? else { return Ok(()) };
+        let Some(why) = self.failure(result.logs.into_iter(), &Decoder::standard())? else { return Ok(()) };
         bail!("{what}: the account's calls would fail within the limit of {} gas: {why}. {LIMITS}", grouped(self.gas))
     }
 
@@ -80,15 +78,10 @@ impl Signed {
 }
 
 /// Executes a call by the rules for transactions, but without a fee.
-async fn simulate_strictly(rpc: &Rpc, call: &Value) -> Result<Simulated, RpcError> {
-    #[derive(Deserialize)]
-    struct Block {
-        calls: [Simulated; 1],
-    }
-    let block = json!({ "blockOverrides": { "baseFeePerGas": "0x0" }, "calls": [call] });
-    let params = json!([{ "blockStateCalls": [block], "validation": true }, "latest"]);
-    let [Block { calls: [result] }] = rpc.ask_for::<[Block; 1]>(Request::new("eth_simulateV1", &params)).await?;
-    Ok(result)
+async fn simulate_strictly(rpc: &Rpc, call: &EthCall) -> Result<Simulated, RpcError> {
+    let block = BlockOverrides { base_fee_per_gas: Some(U256::ZERO), ..BlockOverrides::default() };
+    let simulation = Simulation { calls: vec![call.clone()], block, is_strict: true, ..Simulation::default() };
+    Ok(rpc.simulate(&simulation, LATEST).await?.remove(0))
 }
 
 /// Explains the EntryPoint's error codes.

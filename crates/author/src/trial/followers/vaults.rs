@@ -4,11 +4,10 @@ use std::collections::BTreeSet;
 
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::{SolEvent, SolValue};
-use ditto_chain::RpcError;
+use ditto_chain::{LogFilter, RpcError};
 use ditto_core::onchain_config::{Announcement, AnnouncementError};
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::account;
-use serde_json::json;
 
 use super::{Candidate, Follower, Outcome, Update};
 use crate::chain::following::NEVER;
@@ -38,8 +37,8 @@ pub(super) async fn candidates(
     let before = nodes::block(rpc, At::Time(update.since.saturating_sub(1))).await;
     // If that block cannot be found, the search only begins earlier.
     let first = before.map_or(*first_block, |before| before.number);
-    let topics = json!([Followed::SIGNATURE_HASH, null, update.curator.into_word(), update.name]);
-    let filter = json!({ "address": curated_calls, "topics": topics });
+    let followed = LogFilter::new([curated_calls]).topic([Followed::SIGNATURE_HASH]).any_topic();
+    let filter = followed.topic([update.curator.into_word()]).topic([update.name]);
     let found = logs::logs(rpc, &filter, (first, block.number), MAX_PAGES).await?;
     if found.from > first {
         gaps.push(format!("vaults at the DittoEntryPoint were searched only from block {} on", found.from));

@@ -6,9 +6,10 @@
 use alloy::primitives::{Address, U256};
 use alloy::sol;
 use alloy::sol_types::SolCall;
+use ditto_chain::Simulated;
 use ditto_sandbox_api::Call;
 
-use crate::chain::rehearsal::{Rehearsal, Simulated};
+use crate::chain::rehearsal::Rehearsal;
 use crate::model::erc20;
 
 sol! {

@@ -6,7 +6,7 @@ use alloy::primitives::{Address, Bytes, U256};
 use ditto_chain::{Request, Rpc, RpcError, at};
 use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_workflow::registry::triggers::Trigger;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::chain::block::Block;
 use crate::chain::{cost, rehearsal, wallet};
@@ -133,7 +133,7 @@ pub(crate) async fn check_targets(
     let mut targets: Vec<Address> = targets.into_iter().filter(needs_code).collect();
     targets.sort_unstable();
     targets.dedup();
-    let requests = targets.iter().map(|target| Request::new("eth_getCode", &json!([target, at(block.hash)]))).collect();
+    let requests = targets.iter().map(|target| Request::code(*target, at(block.hash))).collect();
     let answers = rpc.ask_all(requests).await;
     let chain = rpc.chain();
     let mut empty = Vec::new();

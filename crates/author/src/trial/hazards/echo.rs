@@ -1,13 +1,13 @@
 //! Finds workflows that trigger themselves: a run emits an event that makes the next run due, which pays again.
 
 use alloy::dyn_abi::DynSolType;
-use alloy::primitives::Address;
+use alloy::primitives::{Address, Log};
 use alloy::sol_types::{SolCall, SolValue};
 use ditto_evaluator::{Code, Diagnostic};
 use ditto_sandbox_api::Call;
 use ditto_workflow::registry::triggers::EventFilter;
 
-use crate::chain::rehearsal::{Log, TRANSFER};
+use crate::chain::rehearsal::TRANSFER;
 use crate::model::decoder::Decoder;
 use crate::model::erc20::transferCall;
 use crate::model::manifest::Manifest;
@@ -26,7 +26,7 @@ pub(crate) fn own_events(
     let transfer = |call: &Call| {
         let transferCall { to, amount } = transferCall::abi_decode(&call.data).ok()?;
         let topics = vec![TRANSFER, manifest.account?.into_word(), to.into_word()];
-        Some(Log { address: call.to.into(), topics, data: amount.abi_encode().into() })
+        Some(Log::new_unchecked(call.to.into(), topics, amount.abi_encode().into()))
     };
     let transfers = report::events(&Vec::from_iter(calls.iter().filter_map(transfer)), decoder);
     let emitted = if emitted.is_empty() { &transfers } else { emitted };

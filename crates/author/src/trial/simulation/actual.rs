@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use alloy::primitives::{B256, U256};
 use anyhow::{Context, bail};
-use ditto_chain::RpcError;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::limitsOfCall;
+use ditto_chain::{RpcError, StateOverrides};
 use ditto_evaluator::{
     Code, Diagnostic, Evaluation, Evaluator, Join, Owed, Pricing, Ran, Refusal, Run, Skipped, without_script,
 };
@@ -16,7 +16,6 @@ use ditto_protocol::task::Occurrence;
 use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_sandbox_api::{Call, ReadAnswer};
-use serde_json::json;
 
 use super::sandboxed::{RunEvents, Sandboxed};
 use super::{Pinned, RunOptions};
@@ -94,7 +93,7 @@ impl DueRun<'_> {
                 contracts: *contracts,
                 policy: Arc::new(found.policy.clone().context("the workflow's session has no policy")?),
                 limits: rpc.call(contracts.validator_module, &limits, block.hash).await?,
-                session: Some(json!({})),
+                session: Some(StateOverrides::default()),
             },
             script: &script,
             network: &chains.rules,

@@ -4,7 +4,7 @@ use alloy::primitives::{Address, B256, U256};
 use alloy::sol;
 use alloy::sol_types::SolError;
 use anyhow::Context;
-use ditto_chain::{Batcher, Head, RpcError};
+use ditto_chain::{Batcher, Head, RpcError, StateOverrides};
 use ditto_evaluator::{Code, Diagnostic, Join, Severity};
 use ditto_executor::config::ExecutorConfig;
 use ditto_executor::contracts::DittoEntryPoint::{
@@ -19,7 +19,6 @@ use ditto_executor::situation::Situation;
 use ditto_executor::{Decision, decide, prices, unprofitable_terms};
 use ditto_protocol::FeeCap;
 use ditto_tx::Fees;
-use serde_json::Value;
 
 use crate::chain::headroom;
 use crate::chain::read_error::public_cause;
@@ -110,7 +109,7 @@ impl Executors {
         if let Some(capped) = transaction_cap(&entry, gas_limit, self.fees.priority, self.now.head.base_fee) {
             workflow.add(capped);
         }
-        let decision = match decide(&node, &at_due_time, self.fees, entry.clone(), Value::Null).await {
+        let decision = match decide(&node, &at_due_time, self.fees, entry.clone(), StateOverrides::default()).await {
             Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. })) => return Err(error.into()),
             decision => decision,
         };

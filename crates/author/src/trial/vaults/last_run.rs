@@ -5,13 +5,12 @@
 
 use alloy::primitives::{Address, B256, U256, keccak256};
 use alloy::sol_types::SolValue;
-use ditto_chain::{Request, RpcError, at};
+use ditto_chain::{RpcError, StateOverrides, at};
 use ditto_executor::contracts::Workflow;
 use ditto_executor::node::Node;
 use ditto_executor::situation::Situation;
 use ditto_executor::{Decision, decide};
 use ditto_tx::Fees;
-use serde_json::json;
 
 use crate::trial::vaults::next::Next;
 
@@ -75,11 +74,7 @@ impl Simulation<'_> {
             None => (entry(id.into(), U256::from(LIMITS)), entry(id.into(), U256::from(CALLS)) + U256::ONE),
         };
         let contract = next.module.unwrap_or(vault);
-        let read = |slot: U256| {
-            let request =
-                Request::new("eth_getStorageAt", &json!([contract, B256::from(slot), at(self.at_due_time.head.hash)]));
-            self.node.chain.rpc().ask_for::<U256>(request)
-        };
+        let read = |slot| self.node.chain.rpc().storage(contract, slot, at(self.at_due_time.head.hash));
         let (limits, stored) = futures::try_join!(read(limits_slot), read(schedule_slot))?;
         let has_expected_layout = limits.wrapping_to::<u64>() == next.gas_limit && stored == schedule(next, next.left);
         Ok(has_expected_layout.then_some(Storage { contract, limits_slot, limits, schedule_slot }))
@@ -88,15 +83,13 @@ impl Simulation<'_> {
     /// Whether executors make the last run with this limit, if the vault has enough ether.
     async fn runs(&self, storage: &Storage, next: &Next, limit: u64) -> Result<bool, RpcError> {
         let limits = (storage.limits >> 64 << 64) | U256::from(limit);
-        let changed = json!({
-            B256::from(storage.limits_slot).to_string(): B256::from(limits),
-            B256::from(storage.schedule_slot).to_string(): B256::from(schedule(next, 1)),
-        });
-        let mut overrides = json!({ storage.contract.to_string(): { "stateDiff": changed } });
-        overrides[self.workflow.vaultAddress.to_string()]["balance"] = json!(U256::from(u128::MAX));
+        let mut overrides = StateOverrides::default()
+            .with_storage(storage.contract, storage.limits_slot, limits)
+            .with_storage(storage.contract, storage.schedule_slot, schedule(next, 1))
+            .with_balance(self.workflow.vaultAddress, U256::from(u128::MAX));
         if next.left > 1 && next.data.is_empty() && !next.value_wei.is_zero() {
             // An earlier payment will have created the payee's account, which costs gas only once.
-            overrides[next.target.to_string()]["nonce"] = json!("0x1");
+            overrides = overrides.with_nonce(next.target, 1);
         }
         let decision = decide(self.node, self.at_due_time, self.fees, self.workflow.clone(), overrides).await?;
         Ok(matches!(decision, Decision::Runs { .. }))

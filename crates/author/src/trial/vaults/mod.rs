@@ -20,15 +20,14 @@ pub(crate) mod runs;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use alloy::primitives::{Address, Bytes, U64, U256};
+use alloy::primitives::{Address, U256};
 use anyhow::Context;
-use ditto_chain::{Anchor, CallsAt, ChainConfig, Request, Rpc, RpcError, at};
+use ditto_chain::{Anchor, CallsAt, ChainConfig, EthCall, Request, Rpc, RpcError, at};
 use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_executor::config::ExecutorConfig;
 use ditto_executor::contracts::DittoEntryPoint::{creditOfCall, protocolFeesCall};
 use futures::{StreamExt, TryStreamExt, stream};
 use serde::Serialize;
-use serde_json::json;
 
 use self::forecast::Executors;
 use self::next::Next;
@@ -183,9 +182,7 @@ impl VaultRegistry {
     /// # Errors
     /// When the endpoint does not respond, or there is no `DittoEntryPoint` at this address.
     pub(crate) async fn open(endpoints: &ChainConfig, entry_point: Address) -> anyhow::Result<Self> {
-        let request = Request::new("eth_chainId", &json!([]));
-        let chain: u64 =
-            Rpc::new(0, endpoints)?.ask_for::<U64>(request).await.context("the endpoint does not answer")?.to();
+        let chain = Rpc::new(0, endpoints)?.chain_id().await.context("the endpoint does not answer")?;
         let rpc = Arc::new(Rpc::new(chain, endpoints)?);
         let block = nodes::blocks(&[(chain, rpc.clone())].into(), chain, At::Latest, &[]).await?[&chain];
         let mut tracing = endpoints.clone();
@@ -282,10 +279,9 @@ impl VaultRegistry {
 
     /// The vault's ether, and what it can withdraw at the entry point.
     async fn balance_and_credit(&self, vault: Address) -> anyhow::Result<(U256, U256)> {
-        let balance = Request::new("eth_getBalance", &json!([vault, at(self.block.hash)]));
         let credit = creditOfCall { account: vault };
         let credit = self.rpc.call(self.entry_point, &credit, self.block.hash);
-        Ok(futures::try_join!(self.rpc.ask_for::<U256>(balance), credit)?)
+        Ok(futures::try_join!(self.rpc.balance(vault, at(self.block.hash)), credit)?)
     }
 
     /// The vault's balances of the tokens that these workflows pay, if those have a `balanceOf`.
@@ -328,8 +324,8 @@ impl VaultRegistry {
 
     /// Calls a contract in the local EVM, and returns the calls that it makes. Empty where that is impossible.
     async fn traced(&self, from: Address, to: Address, data: Vec<u8>) -> Vec<TracedCall> {
-        let call = json!([{ "from": from, "to": to, "data": Bytes::from(data) }, at(self.block.hash)]);
-        let request = Request::new("eth_call", &call).anchored(Anchor::Hash(self.block.hash));
+        let call = EthCall::new(to, data).sent_by(from);
+        let request = Request::execute(&call, at(self.block.hash)).anchored(Anchor::Hash(self.block.hash));
         system::trace(&self.tracer, &request).await
     }
 }

@@ -4,10 +4,9 @@
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol;
 use alloy::sol_types::SolCall;
-use ditto_chain::{Request, RpcError};
+use ditto_chain::RpcError;
 use ditto_sandbox_api::Call;
-use serde::{Deserialize, Serialize};
-use serde_json::json;
+use serde::Serialize;
 
 use crate::chain::owners::optional;
 use crate::model::decoder::Decoder;
@@ -155,13 +154,8 @@ pub(crate) async fn read(registry: &VaultRegistry, vault: Address, id: U256) -> 
 /// The call as scheduled, decoded from the scheduling transaction, because vaults delete ended workflows. `None` if the
 /// endpoint does not have the transaction, or the workflow was created another way.
 pub(crate) async fn scheduled(registry: &VaultRegistry, registration: &Registration) -> Option<Next> {
-    #[derive(Deserialize)]
-    struct Transaction {
-        input: Bytes,
-    }
-    let request = Request::new("eth_getTransactionByHash", &json!([registration.transaction]));
     // It only describes a workflow that has ended, so the listing is useful without it.
-    let found: Option<Transaction> = registry.rpc.ask_for(request).await.ok()?;
+    let found = registry.rpc.transaction(registration.transaction).await.ok()?;
     find_in_input(&found?.input, registration)
 }
 

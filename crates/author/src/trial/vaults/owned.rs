@@ -7,11 +7,10 @@ use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::{SolCall, SolEvent};
 use anyhow::Context;
 use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowPublished;
-use ditto_chain::{Request, Rpc, RpcError};
+use ditto_chain::{LogFilter, Request, Rpc, RpcError};
 use ditto_executor::contracts::DittoEntryPoint::{
     DittoEntryPointRegisterWorkflow as Registered, getActiveWorkflowsCall, getAmountActiveWorkflowsCall,
 };
-use serde_json::json;
 
 use crate::chain::block::Block;
 use crate::chain::logs::logs;
@@ -51,7 +50,7 @@ pub(crate) async fn active(registry: &VaultRegistry) -> anyhow::Result<Vec<(Addr
 pub(crate) async fn vaults(registry: &VaultRegistry, owner: Address) -> anyhow::Result<Vec<Address>> {
     let mut all: BTreeSet<Address> = active(registry).await?.into_iter().map(|(vault, _)| vault).collect();
     // Vaults whose workflows have ended may still have money.
-    let filter = json!({ "address": registry.entry_point, "topics": [Registered::SIGNATURE_HASH] });
+    let filter = LogFilter::new([registry.entry_point]).topic([Registered::SIGNATURE_HASH]);
     let registered = logs(&registry.rpc, &filter, (0, registry.block.number), MAX_REQUESTS).await;
     let registered = registered.context("the endpoint does not return the DittoEntryPoint's events")?;
     all.extend(registered.logs.iter().filter_map(|log| Some(Registered::decode_log(&log.inner).ok()?.vault)));
@@ -64,7 +63,7 @@ pub(crate) async fn vaults(registry: &VaultRegistry, owner: Address) -> anyhow::
 /// When the endpoint does not respond.
 pub(crate) async fn accounts(network: &Network, owner: Address) -> anyhow::Result<Vec<Address>> {
     let Network { rpc, contracts, block, first_block, .. } = network;
-    let filter = json!({ "address": contracts.registry, "topics": [WorkflowPublished::SIGNATURE_HASH] });
+    let filter = LogFilter::new([contracts.registry]).topic([WorkflowPublished::SIGNATURE_HASH]);
     let published = logs(rpc, &filter, (*first_block, block.number), MAX_REQUESTS).await;
     let published = published.context("the endpoint does not return the registry's events")?;
     let account = |log: &alloy::rpc::types::Log| log.topics().get(2).map(|topic| Address::from_word(*topic));

@@ -10,15 +10,13 @@ use alloy::primitives::{Address, B256, U256};
 use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
 use anyhow::Context;
-use ditto_chain::{Request, Rpc};
+use ditto_chain::{Header, LogFilter, Receipt, Request, Rpc};
 use ditto_executor::contracts::DittoEntryPoint::{
     DittoEntryPointExecutorPaid as ExecutorPaid, DittoEntryPointRegisterWorkflow as Registered,
     DittoEntryPointWorkflowFailed as Failed, DittoEntryPointWorkflowSuccess as Succeeded,
 };
-use serde::{Deserialize, Serialize};
-use serde_json::json;
+use serde::Serialize;
 
-use crate::chain::block::Block;
 use crate::chain::logs::logs;
 use crate::model::units::digits;
 use crate::trial::vaults::VaultRegistry;
@@ -166,7 +164,7 @@ pub(crate) async fn read(registry: &VaultRegistry, vaults: &[Address]) -> anyhow
     }
     let events = [Registered::SIGNATURE_HASH, Succeeded::SIGNATURE_HASH, Failed::SIGNATURE_HASH];
     let vault_topics: Vec<B256> = vaults.iter().map(|vault| vault.into_word()).collect();
-    let filter = json!({ "address": registry.entry_point, "topics": [events, vault_topics] });
+    let filter = LogFilter::new([registry.entry_point]).topic(events).topic(vault_topics);
     let found = logs(&registry.rpc, &filter, (0, registry.block.number), MAX_REQUESTS).await;
     let found = found.context("the endpoint does not return the DittoEntryPoint's events")?;
     let mut history = History { since: found.from, ..History::default() };
@@ -209,18 +207,12 @@ pub(crate) async fn read(registry: &VaultRegistry, vaults: &[Address]) -> anyhow
 
 /// The times of blocks, in Unix seconds, where the endpoint returns them.
 async fn times(rpc: &Rpc, blocks: &BTreeSet<u64>) -> BTreeMap<u64, u64> {
-    let request = |block: &u64| Request::new("eth_getBlockByNumber", &json!([format!("0x{block:x}"), false]));
-    let answers = rpc.ask_all(blocks.iter().map(request).collect()).await;
+    let answers = rpc.ask_all(blocks.iter().copied().map(Request::block).collect()).await;
     let read = blocks.iter().zip(answers).filter_map(|(number, answer)| {
-        let block: Option<Block> = serde_json::from_str(answer.ok()?.get()).ok()?;
+        let block: Option<Header> = rpc.decode(Some(answer)).ok()?;
         Some((*number, block?.timestamp))
     });
     read.collect()
-}
-
-#[derive(Deserialize)]
-struct Receipt {
-    logs: Vec<Log>,
 }
 
 /// The cost of one success in each of these transactions.
@@ -228,10 +220,9 @@ async fn shares(registry: &VaultRegistry, successes: &[(Key, B256)]) -> anyhow::
     let mut seen = BTreeSet::new();
     let latest: Vec<B256> = successes.iter().rev().map(|(_, hash)| *hash).filter(|hash| seen.insert(*hash)).collect();
     let latest = &latest[..latest.len().min(MAX_RECEIPTS)];
-    let requests = latest.iter().map(|hash| Request::new("eth_getTransactionReceipt", &json!([hash]))).collect();
+    let requests = latest.iter().map(|hash| Request::receipt(*hash)).collect();
     let mut shares = BTreeMap::new();
-    for (hash, answer) in latest.iter().zip(registry.rpc.ask_all(requests).await) {
-        let receipt: Option<Receipt> = serde_json::from_str(answer?.get())?;
+    for (hash, receipt) in latest.iter().zip(registry.rpc.ask_for_all::<Option<Receipt>>(requests).await?) {
         // Endpoints prune old receipts. The remaining ones give the average.
         let Some(receipt) = receipt else { continue };
         shares.insert(*hash, share(registry.entry_point, &receipt.logs));

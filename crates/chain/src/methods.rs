@@ -1,0 +1,156 @@
+//! The request for each JSON-RPC method. [`Rpc`](crate::Rpc) sends the common ones singly, under the same names.
+
+use alloy::eips::BlockId;
+use alloy::primitives::{Address, B256, Bytes, U64, U256};
+use serde_json::{Value, json};
+
+use crate::{Anchor, BlockOverrides, EthCall, Request, Simulation, StateOverrides};
+
+/// The endpoint's latest block.
+pub const LATEST: BlockId = BlockId::latest();
+
+/// A block by its hash. If the hash is not canonical any more, reading its state is an error (EIP-1898).
+#[must_use]
+pub const fn at(block: B256) -> BlockId {
+    BlockId::hash_canonical(block)
+}
+
+impl Request {
+    /// Any method, with its parameters as JSON. It is for anvil's own methods, for forwarding, and for tests.
+    #[must_use]
+    pub fn raw(method: &'static str, params: &Value) -> Self {
+        Self::new(method, params)
+    }
+
+    #[must_use]
+    pub fn chain_id() -> Self {
+        Self::new("eth_chainId", &json!([]))
+    }
+
+    #[must_use]
+    pub fn client_version() -> Self {
+        Self::new("web3_clientVersion", &json!([]))
+    }
+
+    #[must_use]
+    pub fn block_number() -> Self {
+        Self::new("eth_blockNumber", &json!([]))
+    }
+
+    /// The tip that the node suggests.
+    #[must_use]
+    pub fn suggested_tip() -> Self {
+        Self::new("eth_maxPriorityFeePerGas", &json!([]))
+    }
+
+    /// A block, with the hashes of its transactions.
+    #[must_use]
+    pub fn header(block: BlockId) -> Self {
+        match block {
+            BlockId::Hash(hash) => Self::new("eth_getBlockByHash", &json!([hash.block_hash, false])),
+            BlockId::Number(number) => Self::new("eth_getBlockByNumber", &json!([number, false])),
+        }
+    }
+
+    /// The [`Self::header`] with this number.
+    #[must_use]
+    pub fn block(number: u64) -> Self {
+        Self::header(number.into())
+    }
+
+    /// A block with its whole transactions.
+    #[must_use]
+    pub fn full_block(number: u64) -> Self {
+        Self::new("eth_getBlockByNumber", &json!([U64::from(number), true]))
+    }
+
+    #[must_use]
+    pub fn balance(account: Address, block: BlockId) -> Self {
+        Self::new("eth_getBalance", &json!([account, block]))
+    }
+
+    #[must_use]
+    pub fn code(account: Address, block: BlockId) -> Self {
+        Self::new("eth_getCode", &json!([account, block]))
+    }
+
+    #[must_use]
+    pub fn nonce(account: Address, block: BlockId) -> Self {
+        Self::new("eth_getTransactionCount", &json!([account, block]))
+    }
+
+    #[must_use]
+    pub fn storage(account: Address, slot: U256, block: BlockId) -> Self {
+        Self::new("eth_getStorageAt", &json!([account, B256::from(slot), block]))
+    }
+
+    /// An `eth_call`, anchored at its block.
+    #[must_use]
+    pub fn call(to: Address, data: &[u8], block: B256) -> Self {
+        Self::execute(&EthCall::new(to, data.to_vec()), at(block)).anchored(Anchor::Hash(block))
+    }
+
+    /// An `eth_call`.
+    #[must_use]
+    pub fn execute(call: &EthCall, block: BlockId) -> Self {
+        Self::new("eth_call", &json!([call, block]))
+    }
+
+    /// An `eth_call` on a changed state.
+    #[must_use]
+    pub fn execute_with(call: &EthCall, block: BlockId, state: &StateOverrides) -> Self {
+        Self::new("eth_call", &json!([call, block, state]))
+    }
+
+    /// An `eth_call` on a changed state, in a changed block.
+    #[must_use]
+    pub fn execute_in(call: &EthCall, block: BlockId, state: &StateOverrides, changed: BlockOverrides) -> Self {
+        Self::new("eth_call", &json!([call, block, state, changed]))
+    }
+
+    /// Without a block, the node chooses one. Some nodes take none.
+    #[must_use]
+    pub fn estimate_gas(call: &EthCall, block: Option<BlockId>) -> Self {
+        Self::new("eth_estimateGas", &block.map_or_else(|| json!([call]), |block| json!([call, block])))
+    }
+
+    pub(crate) fn simulate(simulation: &Simulation, after: BlockId) -> Self {
+        let Simulation { calls, state, block, is_strict } = simulation;
+        let block = json!({ "blockOverrides": block, "stateOverrides": state, "calls": calls });
+        let options = json!({ "blockStateCalls": [block], "traceTransfers": !is_strict, "validation": is_strict });
+        Self::new("eth_simulateV1", &json!([options, after]))
+    }
+
+    #[must_use]
+    pub fn transaction(hash: B256) -> Self {
+        Self::new("eth_getTransactionByHash", &json!([hash]))
+    }
+
+    /// The transaction at this position of a block.
+    #[must_use]
+    pub fn transaction_at(block: B256, index: u64) -> Self {
+        Self::new("eth_getTransactionByBlockHashAndIndex", &json!([block, U64::from(index)]))
+    }
+
+    /// Only some clients have this method, such as reth.
+    #[must_use]
+    pub fn transaction_with_nonce(sender: Address, nonce: u64) -> Self {
+        Self::new("eth_getTransactionBySenderAndNonce", &json!([sender, U64::from(nonce)]))
+    }
+
+    /// A sender's transactions in the pool. Only some clients have this method, such as geth.
+    #[must_use]
+    pub fn pool_content(sender: Address) -> Self {
+        Self::new("txpool_contentFrom", &json!([sender]))
+    }
+
+    #[must_use]
+    pub fn receipt(hash: B256) -> Self {
+        Self::new("eth_getTransactionReceipt", &json!([hash]))
+    }
+
+    #[must_use]
+    pub fn send_transaction(signed: &Bytes) -> Self {
+        Self::new("eth_sendRawTransaction", &json!([signed]))
+    }
+}
