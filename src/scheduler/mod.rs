@@ -276,10 +276,14 @@ impl Reserved {
         };
         if context.end.within(refresh).await == Some(true) && !context.gate.is_void() {
             // The index of executions has usually reached the pin by now, so a run continues in this slot already.
+            let has_all_parts = occurrences.index_has_reached(context.head.hash);
             pass.agenda().wake_with_successors(occurrences.take_with_parts());
             pass.visit().await;
-            let sleepers = pass.agenda().recheck(scheduler.config.recheck, slot.now());
-            pass.apply(sleepers).await;
+            // Otherwise a run that continues in the next slot would look like a wrong sleeper.
+            if has_all_parts {
+                let sleepers = pass.agenda().recheck(scheduler.config.recheck, slot.now());
+                pass.apply(sleepers).await;
+            }
         }
         pass.report(chains.iter().filter_map(Refresh::change_source).collect());
     }

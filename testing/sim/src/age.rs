@@ -5,6 +5,7 @@ use serde::Deserialize;
 use crate::chain::{AdminAction, Chain};
 use crate::random::Random;
 use crate::workflows;
+use crate::workflows::Triggers;
 
 /// The slot in which the simulation of a new network begins.
 pub const FIRST_SLOT: u64 = 1_000;
@@ -35,10 +36,15 @@ impl Age {
 }
 
 /// Lets the first workflows execute in a chain's next block, which has this time.
-pub fn execute(chain: &mut Chain, workflows: u64, time: u64) {
+pub fn execute(chain: &mut Chain, workflows: u64, triggers: &Triggers, time: u64) {
     // No operation executes in its own pin.
     let decided = time - u64::from(chain.terms.pin_lag == 0);
     let slot = chain.terms.network.schedule().slot_at_ms(decided * 1_000).unwrap_or_default();
-    chain.actions.extend((1..=workflows).map(|id| AdminAction::PastOperation(workflows::account(id), id, slot)));
+    for id in 1..=workflows {
+        if !triggers.spec(id).version.filters.is_empty() {
+            chain.actions.push(AdminAction::PastCursor(workflows::account(id), id, slot));
+        }
+        chain.actions.push(AdminAction::PastOperation(workflows::account(id), id, slot));
+    }
     chain.actions.push(AdminAction::PastBatch(slot));
 }

@@ -349,7 +349,7 @@ impl Fixture {
                 chain.actions.push(AdminAction::Traffic);
             }
             if executes {
-                age::execute(chain, setting.workflows, time);
+                age::execute(chain, setting.workflows, &setting.triggers, time);
             }
             source.iter_mut().chain([&mut *chain]).for_each(|chain| chain.mine(time));
         }

@@ -135,6 +135,8 @@ pub enum AdminAction {
     Record(u64, ditto_model::Action),
     /// Executes an account's workflow for a slot before the run.
     PastOperation(Address, u64, u64),
+    /// Logs the cursor of such an operation, as the module does for a workflow with events.
+    PastCursor(Address, u64, u64),
     /// Ends the batch of those operations.
     PastBatch(u64),
 }

@@ -8,6 +8,7 @@ use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorded;
 use ditto_model::Release;
 use ditto_protocol::task::{Occurrence, Share};
 use ditto_protocol::userop::{lane_key, nonce_slot};
@@ -240,6 +241,14 @@ impl State {
                 };
                 self.spent.insert((sender, occurrence.number()));
                 (terms.contracts.entry_point, event.encode_log_data())
+            }
+            &AdminAction::PastCursor(account, workflow, slot) => {
+                let event = CursorRecorded {
+                    account,
+                    sessionNonce: Occurrence { workflow, slot }.number(),
+                    cursor: Bytes::new(),
+                };
+                (terms.contracts.validator_module, event.encode_log_data())
             }
             &AdminAction::PastBatch(slot) => {
                 let (proposal, signers, handed_over) = Default::default();
