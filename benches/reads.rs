@@ -143,7 +143,7 @@ impl Stack {
                     for read in reads(workflow, private) {
                         let request = match read {
                             Read::Call { to, data } => Request::call(to, &data, pin.hash),
-                            Read::Balance { address } => Request::balance(address, at(pin.hash)),
+                            Read::Balance { address } => Request::balance(address, ditto_chain::at(pin.hash)),
                             _ => unreachable!("workflows of this bench make no other reads"),
                         };
                         let asked = Instant::now();

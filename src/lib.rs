@@ -26,7 +26,6 @@ use clap_mangen as _;
 use libmimalloc_sys as _;
 use mimalloc as _;
 
-mod cache;
 mod cache_file;
 pub mod commands;
 pub mod config;

@@ -3,9 +3,8 @@
 use alloy::primitives::B256;
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::task::WorkflowId;
+use ditto_runtime::cache::Cache;
 use ditto_workflow::registry::Workflow;
-
-use crate::cache::Cache;
 
 /// Most workflows whose last due time is cached, in some 40 MB.
 const MAX_CACHED_WORKFLOWS: usize = 262_144;

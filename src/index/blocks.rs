@@ -21,7 +21,7 @@ use tokio::sync::{OnceCell, Semaphore};
 
 use super::block_store::BlockStore;
 use super::{SETTLED_SECONDS, Unknown};
-use crate::cache::Cache;
+use ditto_runtime::cache::Cache;
 use ditto_workflow::reads::ReadCache;
 
 /// Blocks behind the pin that a reorganisation may still replace; the registry uses the same number.

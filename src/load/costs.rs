@@ -9,10 +9,9 @@ use std::time::Duration;
 
 use alloy::primitives::Address;
 use ditto_protocol::task::WorkflowId;
+use ditto_runtime::cache::Cache;
 use ditto_runtime::stage::Deadline;
 use tokio::sync::{Semaphore, SemaphorePermit};
-
-use crate::cache::Cache;
 
 /// CPU time from which on a run is expensive: fifty times a normal run, and a tenth of the limit.
 const EXPENSIVE_CPU_TIME: Duration = Duration::from_millis(100);

@@ -5,8 +5,7 @@
 
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
-
-use crate::cache::Cache;
+use ditto_runtime::cache::Cache;
 
 /// Most workflows that are remembered, in some 10 MB. A forgotten one needs another trial.
 const MAX_WORKFLOWS: usize = 262_144;

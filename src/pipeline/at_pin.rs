@@ -1,6 +1,5 @@
 //! The target chain at a slot's pin, as the evaluator sees it. The build stage and verifiers share it.
 
-use std::collections::HashMap;
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, keccak256};
@@ -18,13 +17,12 @@ use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::Task;
 use ditto_protocol::terms::Terms;
-use ditto_runtime::eviction::keep_most;
+use ditto_runtime::cache::Cache;
 use ditto_workflow::curated::{self, Follow};
 use ditto_workflow::dry_run::{DryRuns, Metered, Trial};
 use ditto_workflow::policy::{Breach, Policy};
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
-use parking_lot::Mutex;
 
 use crate::pipeline::messages::SlotContext;
 use crate::pipeline::script::DueScript;
@@ -45,7 +43,7 @@ pub enum Signed {
 pub type Reading = (B256, Shared<BoxFuture<'static, Result<Signed, NoPolicy>>>);
 
 /// Policies by hash, read or being read.
-pub(crate) type Policies = Mutex<HashMap<B256, Reading>>;
+pub type Policies = Cache<B256, Reading, MAX_POLICIES>;
 
 /// Why there is no policy.
 #[derive(Clone, Debug)]
@@ -179,18 +177,11 @@ impl AtPin<'_> {
     /// The content behind a hash, from the cache or else from the registry at `block`.
     async fn signed_content(&self, hash: B256, block: B256) -> Result<Result<Signed, Breach>, RpcError> {
         let read_afresh = || read_policy(self.node.clone(), self.contracts.registry, hash, block);
-        let (read_at, reading) = {
-            let mut policies = self.policies.lock();
-            if policies.len() >= MAX_POLICIES && !policies.contains_key(&hash) {
-                let mut keep = keep_most();
-                policies.retain(|_, _| keep());
-            }
-            policies.entry(hash).or_insert_with(|| (block, read_afresh().boxed().shared())).clone()
-        };
+        let (read_at, reading) = self.policies.get_or_insert(hash, || (block, read_afresh().boxed().shared()));
         let mut read = reading.clone().await;
         if read.is_err() {
-            // Failures are not cached.
-            self.forget(hash, &reading);
+            // Failures are not cached. Another read may have replaced this one already.
+            self.policies.remove_if(&hash, |(_, cached)| cached.ptr_eq(&reading));
             // It may be missing at another block and exist at this one.
             if read_at != block {
                 read = read_afresh().await;
@@ -200,14 +191,6 @@ impl AtPin<'_> {
             Ok(policy) => Ok(Ok(policy)),
             Err(NoPolicy::Breach(breach)) => Ok(Err(breach)),
             Err(NoPolicy::Rpc(error)) => Err(error),
-        }
-    }
-
-    /// Removes a failed read from the cache, unless another one has replaced it.
-    fn forget(&self, hash: B256, reading: &Shared<BoxFuture<'static, Result<Signed, NoPolicy>>>) {
-        let mut policies = self.policies.lock();
-        if policies.get(&hash).is_some_and(|(_, cached)| cached.ptr_eq(reading)) {
-            policies.remove(&hash);
         }
     }
 }

@@ -12,10 +12,10 @@ use alloy::eips::BlockNumHash;
 use ditto_chain::Rpc;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_runtime::cache::Cache;
 use ditto_runtime::stage::Deadline;
 use parking_lot::Mutex;
 
-use crate::cache::Cache;
 use crate::slot_state::in_flight::{InFlight, REPLACEABLE_SLOTS};
 
 /// Most entries of each cache, in some 10 MB.

@@ -1,6 +1,5 @@
 //! Repeats a batch's runs at their pins, with the code that operators use to find what is due and to build its operation.
 
-use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -20,7 +19,6 @@ use ditto_workflow::dry_run::{BENEFICIARY, DryRuns};
 use ditto_workflow::reads::ReadCache;
 use ditto_workflow::registry::Registry;
 use ditto_workflow::slot::Chains;
-use parking_lot::Mutex;
 
 use super::Finding;
 use super::certificate::{Approved, Certified};
@@ -28,7 +26,7 @@ use super::compare::difference;
 use crate::config::OperatorConfig;
 use crate::due::{Candidate, Occurrences, Origin};
 use crate::index::IndexOptions;
-use crate::pipeline::at_pin::{AtPin, Reading, terms_at};
+use crate::pipeline::at_pin::{AtPin, Policies, terms_at};
 use crate::pipeline::messages::{Due, SlotContext};
 use crate::pipeline::script::DueScript;
 
@@ -51,7 +49,7 @@ pub(super) struct Reruns {
     sandbox: Sandbox,
     domain: SigningDomain,
     dry_runs: DryRuns,
-    policies: Mutex<HashMap<B256, Reading>>,
+    policies: Policies,
 }
 
 impl Reruns {
@@ -76,7 +74,7 @@ impl Reruns {
             contracts,
             domain,
             dry_runs: DryRuns::start(&target, contracts, BENEFICIARY),
-            policies: Mutex::default(),
+            policies: Default::default(),
             target,
             reads,
             registry: Registry::new(contracts.registry, first_block),

@@ -8,7 +8,7 @@
 //! calls back to the sender on to the sender's own code. Only an address without code now seems to have some. Calls with
 //! overrides run Ditto's own code, which ignores its sender, so their prover has an address of its own.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -17,7 +17,7 @@ use alloy::eips::eip7702::constants::EIP7702_DELEGATION_DESIGNATOR;
 use alloy::hex;
 use alloy::primitives::{Address, B256, Bytes, U64, address};
 use ditto_protocol::Chain;
-use parking_lot::Mutex;
+use ditto_runtime::cache::Cache;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -59,7 +59,7 @@ pub(crate) struct BlockProofs {
     window: u64,
     headers: Arc<Headers>,
     /// The code of senders that are contracts, which never changes.
-    senders: Mutex<HashMap<Address, Bytes>>,
+    senders: Cache<Address, Bytes, MAX_SENDERS>,
 }
 
 /// A block's place in its chain.
@@ -119,7 +119,7 @@ pub(crate) enum Proved {
 impl BlockProofs {
     pub(crate) fn new(chain: u64, headers: Arc<Headers>) -> Self {
         let window = Chain::for_terms(chain).history_window;
-        Self { are_required: AtomicBool::new(false), window, headers, senders: Mutex::default() }
+        Self { are_required: AtomicBool::new(false), window, headers, senders: Cache::default() }
     }
 
     pub(crate) fn require(&self) {
@@ -159,19 +159,14 @@ impl BlockProofs {
             return Ok(Bytes::new());
         }
         let request = || Request::code(prover, at(block.hash)).anchored(Anchor::Hash(block.hash));
-        self.senders.lock().get(&prover).cloned().ok_or_else(request)
+        self.senders.get(&prover).ok_or_else(request)
     }
 
     /// Reads the answer to a request of [`Self::displaced_code`].
     pub(crate) fn read_code(&self, read: &StateRead, answer: &RawValue) -> Option<Bytes> {
         let code: Bytes = serde_json::from_str(answer.get()).ok()?;
         if !code.is_empty() && !code.starts_with(&EIP7702_DELEGATION_DESIGNATOR) {
-            let mut senders = self.senders.lock();
-            if senders.len() >= MAX_SENDERS {
-                let mut keep = ditto_runtime::eviction::keep_most();
-                senders.retain(|_, _| keep());
-            }
-            senders.insert(read.prover(), code.clone());
+            self.senders.insert(read.prover(), code.clone());
         }
         Some(code)
     }

@@ -93,7 +93,7 @@ mod tests {
     fn found(times: &[u64], seconds: u64) -> (Option<u64>, u32) {
         let asked = Cell::new(0);
         let block =
-            |number: u64| Header { number, hash: B256::ZERO, timestamp: times[usize::try_from(number).unwrap()] };
+            |number: u64| Header { number, timestamp: times[usize::try_from(number).unwrap()], ..Header::default() };
         let ask = |number| {
             asked.set(asked.get() + 1);
             std::future::ready(Ok::<_, ()>(block(number)))

@@ -38,6 +38,7 @@ fn immutables(name: &str, code: &[u8]) -> Option<Vec<B256>> {
 mod tests {
     use super::*;
     use crate::bindings::registry::WorkflowRegistry::DEPLOYED_BYTECODE as REGISTRY;
+    use alloy::primitives::Bytes;
 
     #[test]
     fn only_immutables_may_differ() {

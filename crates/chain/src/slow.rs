@@ -1,9 +1,7 @@
 //! Remembers slow requests: those that an endpoint had not answered when it answered much newer ones.
 
-use std::collections::HashSet;
-
 use alloy::primitives::{B256, keccak256};
-use parking_lot::Mutex;
+use ditto_runtime::cache::Cache;
 use serde_json::Value;
 
 use super::Request;
@@ -14,23 +12,17 @@ const REMEMBERED: usize = 4_096;
 /// Requests that are slow for an endpoint, whatever their block: the next slot sends the same request at another
 /// block.
 #[derive(Debug, Default)]
-pub(super) struct Slow(Mutex<HashSet<B256>>);
+pub(super) struct Slow(Cache<B256, (), REMEMBERED>);
 
 impl Slow {
     pub(super) fn insert(&self, request: &Request) {
-        let key = key(request);
-        let mut keys = self.0.lock();
-        if keys.len() >= REMEMBERED {
-            let mut keep = ditto_runtime::eviction::keep_most();
-            keys.retain(|_| keep());
-        }
-        keys.insert(key);
+        self.0.insert(key(request), ());
     }
 
     pub(super) fn remove(&self, request: &Request) {
         if !self.is_empty() {
             let key = key(request);
-            self.0.lock().remove(&key);
+            self.0.remove(&key);
         }
     }
 
@@ -39,12 +31,12 @@ impl Slow {
             return false;
         }
         let key = key(request);
-        self.0.lock().contains(&key)
+        self.0.get(&key).is_some()
     }
 
     /// Usually empty, and then no request has to be hashed.
     fn is_empty(&self) -> bool {
-        self.0.lock().is_empty()
+        self.0.is_empty()
     }
 }
 
@@ -91,8 +83,8 @@ mod tests {
     fn the_set_of_slow_requests_is_bounded() {
         let slow = Slow::default();
         for number in 0..=REMEMBERED {
-            slow.insert(&Request::balance(number, LATEST));
+            slow.insert(&Request::new("eth_getBalance", &json!([number, "latest"])));
         }
-        assert_eq!(slow.0.lock().len(), REMEMBERED - REMEMBERED / 8 + 1);
+        assert!(!slow.contains(&Request::new("eth_getBalance", &json!([0, "latest"]))) && !slow.is_empty());
     }
 }

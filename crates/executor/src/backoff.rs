@@ -8,11 +8,11 @@
 //! transaction reverts, the executor halves the number of workflows per transaction until it has isolated the
 //! responsible vault, which then waits.
 
-use std::collections::HashMap;
 use std::sync::Arc;
 
 use alloy::primitives::Address;
 use ditto_runtime::backoff::Exponential;
+use ditto_runtime::cache::Cache;
 use parking_lot::Mutex;
 
 use crate::contracts::Workflow;
@@ -37,16 +37,18 @@ struct Entry {
     forgotten_at: u64,
 }
 
+type ByVault<V> = Cache<Address, V, MAX_ENTRIES>;
+
 #[derive(Debug, Default)]
 struct Records {
-    waiting: HashMap<Address, Entry>,
+    waiting: ByVault<Entry>,
     /// The block since which a vault's workflows have been crowded out by those before them in a transaction.
-    left_out: HashMap<Address, u64>,
+    left_out: ByVault<u64>,
     /// The vaults that ran in a transaction that had no gas left for its later workflows. One of them used more than in
     /// the simulation.
-    overrunning: HashMap<Address, Entry>,
+    overrunning: ByVault<Entry>,
     /// Set after a whole transaction reverted.
-    list_limit: Option<ListLimit>,
+    list_limit: Mutex<Option<ListLimit>>,
 }
 
 /// A temporary limit on the number of workflows per transaction.
@@ -59,7 +61,7 @@ struct ListLimit {
 
 /// The records by vault, shared by the `send` and `choose` stages. Cheap to clone.
 #[derive(Clone, Debug, Default)]
-pub struct RefusalBackoff(Arc<Mutex<Records>>);
+pub struct RefusalBackoff(Arc<Records>);
 
 impl RefusalBackoff {
     /// Records that the workflow's vault refused in this block.
@@ -69,25 +71,24 @@ impl RefusalBackoff {
 
     /// Forgets the incidents of the workflow's vault.
     pub fn ran(&self, workflow: &Workflow) {
-        self.0.lock().waiting.remove(&workflow.vaultAddress);
+        self.0.waiting.remove(&workflow.vaultAddress);
     }
 
     /// Whether the workflow's vault is still backing off at this block.
     #[must_use]
     pub fn waits(&self, workflow: &Workflow, block: u64) -> bool {
-        self.0.lock().waiting.get(&workflow.vaultAddress).is_some_and(|entry| entry.until > block)
+        self.0.waiting.get(&workflow.vaultAddress).is_some_and(|entry| entry.until > block)
     }
 
     /// Records that a vault has wasted this much of the executor's gas.
     pub(crate) fn incident(&self, vault: Address, gas: u64, block: u64) {
-        let mut records = self.0.lock();
-        records.left_out.remove(&vault);
-        add_incident(&mut records.waiting, vault, gas, block);
+        self.0.left_out.remove(&vault);
+        add_incident(&self.0.waiting, vault, gas, block);
     }
 
     /// Records that this vault may have used up the gas of later workflows, whose attempts wasted this much.
     pub(crate) fn overran(&self, vault: Address, gas: u64, block: u64) {
-        add_incident(&mut self.0.lock().overrunning, vault, gas, block);
+        add_incident(&self.0.overrunning, vault, gas, block);
     }
 
     /// Records that one of these vaults made a whole transaction revert. Lists are halved until that vault is alone.
@@ -98,12 +99,12 @@ impl RefusalBackoff {
             self.incident(*first, gas, block);
         }
         let halved = ListLimit { max_workflows: vaults.len() / 2, until: block + SHORTENED_BLOCKS };
-        self.0.lock().list_limit = if is_alone { None } else { Some(halved) };
+        *self.0.list_limit.lock() = if is_alone { None } else { Some(halved) };
     }
 
     /// Maximum number of workflows per transaction at this block.
     pub(crate) fn longest_list(&self, block: u64) -> usize {
-        match self.0.lock().list_limit {
+        match *self.0.list_limit.lock() {
             Some(limit) if block < limit.until => limit.max_workflows,
             _ => usize::MAX,
         }
@@ -111,33 +112,27 @@ impl RefusalBackoff {
 
     /// Whether a transaction must expect this vault to use its whole limit.
     pub(crate) fn may_overrun(&self, vault: Address, block: u64) -> bool {
-        self.0.lock().overrunning.get(&vault).is_some_and(|entry| entry.until > block)
+        self.0.overrunning.get(&vault).is_some_and(|entry| entry.until > block)
     }
 
     /// Records that a workflow of this vault did not run, which may be the fault of those before it.
     pub(crate) fn leave_out(&self, vault: Address, block: u64) {
-        let left_out = &mut self.0.lock().left_out;
-        make_room(left_out);
-        left_out.entry(vault).or_insert(block);
+        self.0.left_out.get_or_insert(vault, || block);
     }
 
     /// Records that a workflow of this vault has succeeded on the chain.
     pub(crate) fn served(&self, vault: Address) {
-        self.0.lock().left_out.remove(&vault);
+        self.0.left_out.remove(&vault);
     }
 
     pub(crate) fn left_out_since(&self, vault: Address) -> Option<u64> {
-        self.0.lock().left_out.get(&vault).copied()
+        self.0.left_out.get(&vault)
     }
 }
 
 /// Adds an incident that wasted this much gas to a vault's entry.
-fn add_incident(entries: &mut HashMap<Address, Entry>, vault: Address, gas: u64, block: u64) {
-    if entries.len() >= MAX_ENTRIES {
-        entries.retain(|_, entry| entry.forgotten_at > block);
-    }
-    make_room(entries);
-    let earlier = entries.get(&vault).filter(|entry| entry.forgotten_at > block).copied().unwrap_or_default();
+fn add_incident(entries: &ByVault<Entry>, vault: Address, gas: u64, block: u64) {
+    let earlier = entries.get(&vault).filter(|entry| entry.forgotten_at > block).unwrap_or_default();
     let delay = Exponential { first: (gas / GAS_PER_BLOCK).max(MIN_WAIT_BLOCKS), longest: MAX_WAIT_BLOCKS };
     let wait = delay.delay(earlier.incidents);
     let entry = Entry {
@@ -146,13 +141,6 @@ fn add_incident(entries: &mut HashMap<Address, Entry>, vault: Address, gas: u64,
         forgotten_at: earlier.forgotten_at.max(block + FORGOTTEN_AFTER_WAITS * wait),
     };
     entries.insert(vault, entry);
-}
-
-fn make_room<V>(records: &mut HashMap<Address, V>) {
-    if records.len() >= MAX_ENTRIES {
-        let mut keep = ditto_runtime::eviction::keep_most();
-        records.retain(|_, _| keep());
-    }
 }
 
 #[cfg(test)]
@@ -198,11 +186,8 @@ mod tests {
             backoff.refused(&workflow(vault, 1), 100);
             backoff.leave_out(workflow(vault, 1).vaultAddress, 100);
         }
-        let (waiting, left_out) = {
-            let records = backoff.0.lock();
-            (records.waiting.len(), records.left_out.len())
-        };
-        assert!(waiting <= MAX_ENTRIES && left_out <= MAX_ENTRIES);
+        assert!(!backoff.waits(&workflow(0, 1), 100));
+        assert_eq!(backoff.left_out_since(workflow(0, 1).vaultAddress), None);
         assert!(backoff.waits(&workflow(3 * MAX_ENTRIES - 1, 1), 100));
     }
 }

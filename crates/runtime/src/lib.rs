@@ -12,8 +12,8 @@
 
 mod atomic_file;
 pub mod backoff;
+pub mod cache;
 mod condition;
-pub mod eviction;
 pub mod health;
 pub mod owner;
 pub mod panics;

@@ -14,7 +14,7 @@ use ditto_support::wait::eventually;
 use parking_lot::{Mutex, MutexGuard};
 use serde_json::{Value, json};
 
-use crate::{Account, Call, Fees, Submission, lookup};
+use crate::{Account, Call, Fees, Submission};
 
 pub const CHAIN: u64 = 31_337;
 pub const GWEI: u64 = 1_000_000_000;
@@ -110,7 +110,7 @@ impl Node {
 
     /// The number of the key's transactions at "latest" or "pending".
     pub async fn count(&self, block: &str) -> u64 {
-        lookup::count_at(&self.anvil, key().address(), block).await.unwrap()
+        self.anvil.nonce(key().address(), block.parse().unwrap()).await.unwrap()
     }
 
     /// The wei that [`PAYEE`] has received.

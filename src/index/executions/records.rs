@@ -2,19 +2,19 @@
 //!
 //! Records are a cache of the chain. A missing one costs time, and never changes a result.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashSet;
+use std::num::NonZeroUsize;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::Address;
 pub(super) use ditto_evaluator::{Executed, Execution};
 use ditto_protocol::task::{Region, Share, WorkflowId};
 use ditto_runtime::store::{ReadTransaction, ReadableTable, TableDefinition, Writer, redb};
+use lru::LruCache;
 use parking_lot::Mutex;
 
-use ditto_runtime::eviction::keep_most;
-
 /// Most records. One takes 130 bytes, and 16 for each recent execution.
-const MAX_RECORDS: usize = 1 << 20;
+const MAX_RECORDS: NonZeroUsize = NonZeroUsize::new(1 << 20).unwrap();
 
 /// Workflow, account, and the index in [`SOURCES`].
 type StoredKey = (u64, [u8; 20], u8);
@@ -59,12 +59,17 @@ pub(super) struct Records {
     writer: Option<Writer>,
 }
 
-#[derive(Default)]
 struct Cache {
-    records: HashMap<Key, Record>,
+    records: LruCache<Key, Record>,
     unsaved: HashSet<Key>,
     /// Whether the store matches `records`, apart from `unsaved`. If not, the next write replaces all stored records.
     is_stored: bool,
+}
+
+impl Default for Cache {
+    fn default() -> Self {
+        Self { records: LruCache::sparse(MAX_RECORDS), unsaved: HashSet::new(), is_stored: false }
+    }
 }
 
 impl Records {
@@ -83,14 +88,11 @@ impl Records {
 
     pub(super) fn set(&self, key: Key, record: Record) {
         let cache = &mut *self.cache.lock();
-        if cache.records.len() >= MAX_RECORDS {
-            let mut keep = keep_most();
-            cache.records.retain(|_, _| keep());
-            cache.is_stored = false;
-        }
-        cache.records.insert(key, record);
+        let replaced = cache.records.push(key, record);
         if cache.is_stored {
             cache.unsaved.insert(key);
+            // An evicted record must leave the file too, where it would become outdated.
+            cache.unsaved.extend(replaced.map(|(key, _)| key));
         }
     }
 
@@ -108,9 +110,17 @@ impl Records {
             let unsaved = std::mem::take(&mut cache.unsaved);
             was_stored = std::mem::replace(&mut cache.is_stored, true);
             if was_stored {
-                unsaved.iter().filter_map(|key| Some(encode(*key, cache.records.get(key)?))).collect()
+                let change = |key: &Key| match cache.records.peek(key) {
+                    Some(record) => (stored_key(*key, record.is_partial), Some(encode(record))),
+                    None => (stored_key(*key, false), None),
+                };
+                unsaved.iter().map(change).collect()
             } else {
-                cache.records.iter().map(|(key, record)| encode(*key, record)).collect()
+                cache
+                    .records
+                    .iter()
+                    .map(|(key, record)| (stored_key(*key, record.is_partial), Some(encode(record))))
+                    .collect()
             }
         };
         let written = writer.write(move |tx| {
@@ -124,7 +134,10 @@ impl Records {
                 if matches!(source, 0 | PARTIAL_LANE) {
                     table.remove((workflow, account, PARTIAL_LANE - source))?;
                 }
-                table.insert(key, record)?;
+                match record {
+                    Some(record) => table.insert(key, record)?,
+                    None => table.remove(key)?,
+                };
             }
             tx.open_table(BLOCK)?.insert((), (block.number, block.hash.0))?;
             Ok(())
@@ -136,17 +149,20 @@ impl Records {
     }
 }
 
-fn encode(key: Key, record: &Record) -> (StoredKey, StoredRecord) {
+fn stored_key(key: Key, is_partial: bool) -> StoredKey {
     let (workflow, account, source) = key;
     let source = SOURCES.iter().position(|listed| *listed == source).unwrap_or_default() as u8;
-    let source = if record.is_partial { PARTIAL_LANE } else { source };
+    (workflow, account.into_array(), if is_partial { PARTIAL_LANE } else { source })
+}
+
+fn encode(record: &Record) -> StoredRecord {
     let recent = record
         .executed
         .recent
         .iter()
         .map(|execution| (execution.share.code(execution.slot), execution.success))
         .collect();
-    ((workflow, account.into_array(), source), (record.next, record.is_seeded, record.executed.count, recent))
+    (record.next, record.is_seeded, record.executed.count, recent)
 }
 
 fn decode(key: StoredKey, stored: StoredRecord) -> Option<(Key, Record)> {
@@ -170,7 +186,9 @@ fn read(tx: &ReadTransaction) -> Result<(Cache, Option<BlockNumHash>), redb::Err
     let mut cache = Cache { is_stored: true, ..Cache::default() };
     for entry in tx.open_table(RECORDS)?.iter()? {
         let (key, record) = entry?;
-        cache.records.extend(decode(key.value(), record.value()));
+        if let Some((key, record)) = decode(key.value(), record.value()) {
+            cache.is_stored &= cache.records.push(key, record).is_none();
+        }
     }
     Ok((cache, block.map(|(number, hash)| BlockNumHash { number, hash: hash.into() })))
 }
@@ -185,20 +203,21 @@ mod tests {
     const SHARES: [Share; 4] = [Share::Whole, Share::Part, Share::Idle, Share::Discarded];
 
     proptest! {
-        #[test]
-        fn a_record_survives_its_encoding(
-            (next, is_seeded, source) in (any::<u64>(), any::<bool>(), 0..4_usize),
-            executions in prop::collection::vec((0..1_u64 << 40, 0..4_usize, any::<Option<bool>>()), 0..8),
-        ) {
-            let mut record = Record { next, is_seeded, is_partial: is_seeded && source == 0, ..Record::default() };
-            for (slot, share, success) in executions {
-                record.executed.push(Execution { slot, share: SHARES[share], success });
+            #[test]
+            fn a_record_survives_its_encoding(
+                (next, is_seeded, source) in (any::<u64>(), any::<bool>(), 0..4_usize),
+                executions in prop::collection::vec((0..1_u64 << 40, 0..4_usize, any::<Option<bool>>()), 0..8),
+            ) {
+                let mut record = Record { next, is_seeded, is_partial: is_seeded && source == 0, ..Record::default() };
+                for (slot, share, success) in executions {
+                    record.executed.push(Execution { slot, share: SHARES[share], success });
+                }
+                let key = (7, Address::repeat_byte(1), SOURCES[source]);
+                let stored_key = stored_key(key, record.is_partial);
+    let stored = encode(&record);
+                prop_assert_eq!(decode(stored_key, stored), Some((key, record)));
             }
-            let key = (7, Address::repeat_byte(1), SOURCES[source]);
-            let (stored_key, stored) = encode(key, &record);
-            prop_assert_eq!(decode(stored_key, stored), Some((key, record)));
         }
-    }
 
     #[test]
     fn discards_do_not_displace_the_last_success() {
@@ -218,7 +237,7 @@ mod tests {
 
         let (cache, block) = read_released("index", read).unwrap();
         assert_eq!((cache.records.len(), block.unwrap().number), (3, 4096));
-        let record = &cache.records[&(1, Address::repeat_byte(1), Source::Lane)];
+        let record = cache.records.peek(&(1, Address::repeat_byte(1), Source::Lane)).unwrap();
         let results: Vec<_> = record.executed.recent.iter().map(|execution| execution.success).collect();
         assert_eq!((record.next, record.executed.count, results), (10, 7, vec![Some(true), Some(false), None]));
     }

@@ -6,9 +6,9 @@ use alloy::primitives::{Address, B256};
 use ditto_evaluator::Trailer;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_runtime::cache::Cache;
 use ditto_runtime::store::{ReadableTable, TableDefinition, WriteTransaction, Writer, redb};
 
-use crate::cache::Cache;
 use crate::index::write_behind::WriteBehind;
 
 /// Most plain cursors, in some 60 MB. A missing one costs a request.

@@ -1,6 +1,5 @@
 //! Build: has the evaluator turn a run's outcome into the operation that every operator computes, and completes its task.
 
-use std::collections::HashMap;
 use std::sync::Arc;
 
 use alloy::primitives::{B256, keccak256};
@@ -10,17 +9,17 @@ use ditto_evaluator::{Built, Evaluation, Ran, Refusal};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{ProofOfTask, WorkflowId};
-use ditto_runtime::eviction::keep_most;
+use ditto_runtime::cache::Cache;
 use ditto_runtime::stage::{Deadline, Handler, Outcome};
 use ditto_workflow::dry_run::DryRuns;
-use parking_lot::Mutex;
 
+use super::at_pin::Policies;
 use crate::config::AbstainConfig;
 use crate::load::costs::Costs;
 use crate::load::sponsors::is_refusal;
 use crate::observe::failures::Work;
 use crate::observe::history::Event;
-use crate::pipeline::at_pin::{AtPin, Reading};
+use crate::pipeline::at_pin::AtPin;
 use crate::pipeline::ending::{Ending, Finish};
 use crate::pipeline::messages::{Due, LocalResult, Simulated, Trouble};
 use crate::pipeline::script::{DueScript, Runs, time_factor};
@@ -49,9 +48,9 @@ pub struct Build {
     /// Tries operations on the target chain.
     pub dry_runs: DryRuns,
     /// Policies by hash, read or being read.
-    pub policies: Mutex<HashMap<B256, Reading>>,
+    pub policies: Policies,
     /// The gas limit of each workflow's last operation, while a remote node runs the calls.
-    pub call_gas: Mutex<HashMap<WorkflowId, u64>>,
+    pub call_gas: Cache<WorkflowId, u64, MAX_CALL_GAS_ENTRIES>,
     /// The operations that this operator takes no part in.
     pub abstain: AbstainConfig,
     /// Ends the runs.
@@ -101,7 +100,7 @@ impl Build {
             contracts: self.contracts,
             domain: &self.domain,
             context: &due.context,
-            expected_call_gas: self.call_gas.lock().get(&due.workflow.id).copied(),
+            expected_call_gas: self.call_gas.get(&due.workflow.id),
         };
         let script = DueScript {
             sandbox: &*self.sandbox,
@@ -166,16 +165,11 @@ impl Build {
     /// Remembers an operation's gas limit as the guess for the next one. A wrong guess costs two dry runs, so it is
     /// kept only where a right one saves a round trip.
     fn remember_call_gas(&self, due: &Due, gas: u64) {
-        let mut call_gas = self.call_gas.lock();
         if due.context.round_trip.is_zero() || self.node.runs_calls() {
-            call_gas.remove(&due.workflow.id);
-            return;
+            self.call_gas.remove(&due.workflow.id);
+        } else {
+            self.call_gas.insert(due.workflow.id, gas);
         }
-        if call_gas.len() >= MAX_CALL_GAS_ENTRIES {
-            let mut keep = keep_most();
-            call_gas.retain(|_, _| keep());
-        }
-        call_gas.insert(due.workflow.id, gas);
     }
 
     /// Whether an operation that this operator approved for the workflow should have executed by now, and has not.

@@ -67,8 +67,8 @@ async fn a_node_that_never_answers_does_not_hold_up_the_next_slot() {
         node,
         sandbox: Arc::new(NoScripts),
         costs: Arc::new(crate::load::costs::Costs::new(1)),
-        policies: Mutex::default(),
-        call_gas: Mutex::default(),
+        policies: Default::default(),
+        call_gas: Default::default(),
         abstain: AbstainConfig::default(),
         finish: Finish { in_flight: Arc::default(), stats: Arc::default(), propose, judge: judge.clone() },
     };

@@ -165,10 +165,10 @@ mod tests {
         let as_arguments = (to, value, data.clone()).abi_encode_params();
         let in_batch = (to, value, U256::from(data.len()), data.clone()).abi_encode_packed();
         for (value, input) in [(value, data), (U256::ZERO, as_arguments.into()), (U256::ZERO, in_batch.into())] {
-            let transaction = Transaction { hash: B256::ZERO, value, input };
-            assert!(makes(transaction, &made));
-            assert!(!makes(transaction, &deposit_of(7_001, 3)));
-            assert!(!makes(transaction, &deposit_of(7_000, 4)));
+            let transaction = Transaction { value, input, ..Transaction::default() };
+            assert!(makes(&transaction, &made));
+            assert!(!makes(&transaction, &deposit_of(7_001, 3)));
+            assert!(!makes(&transaction, &deposit_of(7_000, 4)));
         }
     }
 
@@ -177,8 +177,8 @@ mod tests {
         let plain = |wei| Intent { data: Bytes::new(), ..deposit_of(wei, 3) };
         let Intent { to, value, data, .. } = plain(7_000);
         let input = (to, value, data).abi_encode_params().into();
-        let by_safe = Transaction { hash: B256::ZERO, value: U256::ZERO, input };
-        assert!(makes(by_safe, &plain(7_000)));
-        assert!(!makes(by_safe, &plain(7_001)));
+        let by_safe = Transaction { input, ..Transaction::default() };
+        assert!(makes(&by_safe, &plain(7_000)));
+        assert!(!makes(&by_safe, &plain(7_001)));
     }
 }

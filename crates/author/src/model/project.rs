@@ -94,12 +94,14 @@ impl Project {
             });
         }
         let code_path = dir.join(manifest.code());
-        let written = read(&code_path)?;
+        let bytes = read(&code_path)?;
+        let written = decode(&code_path, &bytes)?;
         let (Bundle { code, pieces }, unjoined) = match bundle_script(&code_path, &written) {
             Ok(bundle) => (bundle, None),
             Err(error) => (Bundle { code: plain(&written), pieces: Vec::new() }, Some(format!("{error:#}"))),
         };
-        let as_written = (pieces.is_empty() && code != written).then_some(written);
+        // Only a file in UTF-8 can have been published as it is.
+        let as_written = String::from_utf8(bytes).ok().filter(|file| pieces.is_empty() && *file != code);
         Ok(Self { dir, manifest_path, manifest, code_path, code, as_written, pieces, unjoined, declared })
     }
 
@@ -189,13 +191,13 @@ pub(crate) fn complete(manifest: &mut Manifest) -> Result<Option<Declared>, Mani
 
 /// A script with the files and libraries that it imports.
 fn bundle_script(path: &Path, written: &str) -> anyhow::Result<Bundle> {
-    bundle(path, plain(written), &|path: &Path| read(path).map(|text| plain(&text)))
+    bundle(path, plain(written), &|path: &Path| read_text(path).map(|text| plain(&text)))
 }
 
 /// The source that a workflow with this script publishes.
 pub(crate) fn source_of(path: &Path) -> anyhow::Result<Bundle> {
     ensure!(system::is_file(path), "there is no file {}", path.display());
-    let bundle = bundle_script(path, &read(path)?)?;
+    let bundle = bundle_script(path, &read_text(path)?)?;
     check_nesting(path, &bundle.code)?;
     Ok(bundle)
 }
@@ -249,7 +251,15 @@ fn with_advice(error: &ConfigError) -> String {
     }
 }
 
-fn read(path: &Path) -> anyhow::Result<String> {
+fn read_text(path: &Path) -> anyhow::Result<String> {
+    decode(path, &read(path)?)
+}
+
+fn decode(path: &Path, bytes: &[u8]) -> anyhow::Result<String> {
+    text::of(bytes).with_context(|| format!("cannot read {}", path.display()))
+}
+
+fn read(path: &Path) -> anyhow::Result<Vec<u8>> {
     let size = system::entry(path)
         .with_context(|| format!("cannot read {} (`code` in {MANIFEST} names it)", path.display()))?
         .bytes
@@ -257,10 +267,7 @@ fn read(path: &Path) -> anyhow::Result<String> {
     if size > MAX_READ {
         bail!("{} has {size} bytes; the registry takes {MAX_CODE}", path.display());
     }
-    let bytes = system::read(path).with_context(|| format!("cannot read {}", path.display()))?;
-    // UTF-8 stays as it is, with its byte order mark. Some Windows editors write UTF-16.
-    let text = String::from_utf8(bytes).or_else(|error| text::of(error.as_bytes()));
-    text.with_context(|| format!("cannot read {}", path.display()))
+    system::read(path).with_context(|| format!("cannot read {}", path.display()))
 }
 
 /// The registry's limit on code, in bytes.

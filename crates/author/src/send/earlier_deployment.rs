@@ -99,6 +99,7 @@ fn find(bytes: &[u8], part: &[u8]) -> Option<usize> {
 #[cfg(test)]
 mod tests {
     use alloy::primitives::U256;
+    use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 
     use super::*;
 

@@ -10,9 +10,8 @@ use ditto_sandbox_api::{LOG_RANGE_BLOCKS, ReadAnswer};
 use crate::model::foreign_packages;
 use crate::model::units::{bytes, counted, grouped, millis};
 use crate::system::compile_module;
-use crate::trial::bad_bigint::{self, RejectedValue};
 use crate::trial::recorder::RecordedRead;
-use crate::trial::{bad_address, bad_return, hazards, location};
+use crate::trial::{bad_address, hazards, location};
 
 /// Facts about a run besides its outcome.
 pub(crate) struct Facts<'a> {
@@ -51,7 +50,6 @@ pub(crate) fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanatio
         // The code is right, so no line of it is shown.
         return Some(Explanation { headline: message.clone(), line: None, columns: None, advice });
     }
-    let rejected = rejected_by_bigint(outcome, facts);
     let (headline, line, advice) = match outcome {
         Outcome::Calls(_) | Outcome::NothingToDo => return None,
         Outcome::Threw { message, line, .. } => {
@@ -61,8 +59,7 @@ pub(crate) fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanatio
                 Some(line) if may_be_promise => hazards::code::unawaited_in(facts.code, line),
                 _ => None,
             };
-            let advice = unawaited.or_else(|| rejected.as_ref()?.advice());
-            let advice = advice.unwrap_or_else(|| exception_advice(message, text.unwrap_or_default(), facts));
+            let advice = unawaited.unwrap_or_else(|| exception_advice(message, text.unwrap_or_default(), facts));
             (message.clone(), *line, advice)
         }
         Outcome::TimedOut => (
@@ -129,28 +126,8 @@ pub(crate) fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanatio
                 .into(),
         ),
     };
-    if let Outcome::BadOutput { message } = outcome
-        && let Some(span) = bad_return::locate(facts.code, message)
-    {
-        let (line, columns) = location::line_and_columns(facts.code, span);
-        return Some(Explanation { headline, line, columns: Some(columns), advice });
-    }
-    let columns = match rejected {
-        Some(rejected) => rejected.call,
-        None => line.and_then(|line| location::columns(outcome, line_text(facts.code, line)?)),
-    };
+    let columns = line.and_then(|line| location::columns(outcome, line_text(facts.code, line)?));
     Some(Explanation { headline, line, columns, advice })
-}
-
-/// The value that `BigInt(…)` refused, if the run ended for that.
-fn rejected_by_bigint(outcome: &Outcome, facts: &Facts<'_>) -> Option<RejectedValue> {
-    let Outcome::Threw { message, line } = outcome else { return None };
-    // Code that does not compile was never run.
-    if !message.contains("BigInt") || compile_module(facts.code, facts.limits.code_nesting).is_err() {
-        return None;
-    }
-    let text = line.and_then(|line| line_text(facts.code, line)).unwrap_or_default();
-    bad_bigint::find(message, text, facts.code, facts.args)
 }
 
 /// A line of the code, from 1.
@@ -381,11 +358,6 @@ mod tests {
         };
         let good = "export default { run: (ctx) => BigInt(ctx.args.a) };\n";
         assert!(advice("SyntaxError: invalid BigInt literal", good).contains("whole numbers"));
-        let known = good.replace("args.a", "args.floor");
-        assert!(
-            advice("SyntaxError: invalid BigInt literal", &known)
-                .starts_with("`floor = \"much\"` is not a whole number")
-        );
         assert!(advice("SyntaxError: Unexpected token", "export default {").contains("does not compile"));
         let script = "SyntaxError: A 'return' statement can only be used within a function body.";
         assert!(advice(script, "return 5;\n").contains("async run(ctx)"));

@@ -3,8 +3,6 @@
 pub(crate) mod assessment;
 pub(crate) mod attempt;
 pub(crate) mod bad_address;
-pub(crate) mod bad_bigint;
-pub(crate) mod bad_return;
 pub(crate) mod call_check;
 pub(crate) mod compile;
 mod curated_calls;

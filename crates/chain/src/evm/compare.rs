@@ -4,14 +4,13 @@
 //! that block's state, and both sides run the call again. After a second mismatch, the node answers all calls until the
 //! next start. Whichever side is wrong, the peers use their nodes' answers, and an operator must agree with its peers.
 
-use std::collections::HashSet;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use alloy::primitives::{Address, Bytes};
 use ditto_evm::Call;
+use ditto_runtime::cache::Cache;
 use metrics::Counter;
-use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 
 use super::pinned::Pinned;
@@ -48,7 +47,7 @@ impl Kind {
 /// Selects the answers to compare, and counts the results.
 pub(super) struct Checks {
     one_in: u32,
-    seen_kinds: Mutex<HashSet<Kind>>,
+    seen_kinds: Cache<Kind, (), MAX_KINDS>,
     permits: Semaphore,
     same: Counter,
     transient: Counter,
@@ -65,7 +64,7 @@ impl Checks {
         };
         Self {
             one_in,
-            seen_kinds: Mutex::default(),
+            seen_kinds: Cache::default(),
             permits: Semaphore::new(MAX_CONCURRENT),
             same: counter("same"),
             transient: counter("transient"),
@@ -78,17 +77,12 @@ impl Checks {
         if self.permits.available_permits() == 0 {
             return false;
         }
-        let mut seen_kinds = self.seen_kinds.lock();
-        if seen_kinds.len() >= MAX_KINDS {
-            let mut keep = ditto_runtime::eviction::keep_most();
-            seen_kinds.retain(|_| keep());
-        }
-        seen_kinds.insert(kind) || (self.one_in > 0 && rand::random_range(0..self.one_in) == 0)
+        self.seen_kinds.update(kind, |_| ()).is_none() || (self.one_in > 0 && rand::random_range(0..self.one_in) == 0)
     }
 
     /// Makes the next call of this kind due.
     fn forget(&self, kind: Kind) {
-        self.seen_kinds.lock().remove(&kind);
+        self.seen_kinds.remove(&kind);
     }
 }
 

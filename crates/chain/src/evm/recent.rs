@@ -7,8 +7,10 @@ use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use alloy::primitives::map::{AddressMap, HashMap};
+use alloy::primitives::Address;
+use alloy::primitives::map::HashMap;
 use ditto_evm::StateKey;
+use ditto_runtime::cache::Cache;
 use parking_lot::Mutex;
 
 use super::layouts::{Layouts, SLOTS, Sender};
@@ -22,6 +24,8 @@ const MAX_GROUPED: usize = 9_000;
 const MAX_SPECULATIVE: usize = 512;
 /// An account's slots are guessed at this many pins in a row, because a burst defers most runs for a slot or two.
 const GUESSING_PINS: u64 = 4;
+/// Most accounts whose guesses are remembered.
+const MAX_IDLE: usize = 1 << 17;
 
 /// The state entries that recent calls read.
 #[derive(Debug)]
@@ -31,7 +35,7 @@ pub(super) struct Recent {
     /// The layouts of per-account storage.
     pub layouts: Layouts,
     /// Accounts whose slots were guessed, and that had no operation since, with the pin of the first guess.
-    idle: Mutex<AddressMap<u64>>,
+    idle: Cache<Address, u64, MAX_IDLE>,
     /// The last pin at which superseded entries were dropped.
     pruned: AtomicU64,
 }
@@ -71,7 +75,7 @@ impl Recent {
             keys: Mutex::default(),
             most,
             layouts: Layouts::default(),
-            idle: Mutex::default(),
+            idle: Cache::default(),
             pruned: AtomicU64::new(0),
         }
     }
@@ -88,10 +92,9 @@ impl Recent {
 
     fn record(&self, group: &Arc<[StateKey]>, pin: u64, is_dry_run: bool, is_finished: bool) {
         if is_dry_run {
-            let mut idle = self.idle.lock();
             for key in group.iter() {
                 if let StateKey::Account(account) = key {
-                    idle.remove(account);
+                    self.idle.remove(account);
                 }
             }
         }
@@ -192,15 +195,10 @@ impl Recent {
     /// The senders whose slots are worth guessing. It leaves out those whose slots are prefetched anyway, and those whose last
     /// guess was wasted: most runs of a workflow that watches a price make no operation.
     pub(crate) fn senders_to_guess(&self, senders: impl Iterator<Item = Sender>, pin: u64) -> Vec<Sender> {
-        let mut idle = self.idle.lock();
         let keys = self.keys.lock();
-        if idle.len() >= self.most {
-            let mut keep = ditto_runtime::eviction::keep_most();
-            idle.retain(|_, _| keep());
-        }
         let is_regular = |read: &Read| read.is_dry_run && read.is_regular(pin);
         let rare = senders.filter(|sender| !keys.get(&StateKey::Account(sender.account)).is_some_and(is_regular));
-        let is_recent = |sender: &Sender| pin < *idle.entry(sender.account).or_insert(pin) + GUESSING_PINS;
+        let is_recent = |sender: &Sender| pin < self.idle.get_or_insert(sender.account, || pin) + GUESSING_PINS;
         rare.filter(is_recent).take(self.most / SLOTS).collect()
     }
 }

@@ -54,7 +54,7 @@ fn reads(pin: BlockNumHash) -> Vec<Request> {
     let call = |from, to, data: &str| json!({ "from": from, "to": to, "data": data, "gas": CALL_GAS });
     let parent_number = B256::from(U256::from(pin.number - 2)).to_string();
     let blocks =
-        [(at(pin.hash), Anchor::Hash(pin.hash)), (json!(format!("{:#x}", pin.number - 1)), Anchor::Chain(pin))];
+        [(json!(at(pin.hash)), Anchor::Hash(pin.hash)), (json!(format!("{:#x}", pin.number - 1)), Anchor::Chain(pin))];
     let mut requests = Vec::new();
     for (block, anchor) in blocks {
         let mut add = |method, params| requests.push(Request::raw(method, &params).anchored(anchor));

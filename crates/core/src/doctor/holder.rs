@@ -1,12 +1,18 @@
 //! Finds the process that listens on a port, as far as this user may see it.
 
-use std::fs;
-use std::path::Path;
+use std::net::SocketAddr;
+
+use procfs::net::{self, TcpState, UdpState};
+use procfs::process::{self, FDTarget, Process};
 
 /// The kernel keeps this many characters of a program's name.
 const MAX_NAME_CHARS: usize = 15;
-/// The kernel's number for a TCP socket that listens, and for an unconnected UDP socket.
-const LISTENING: [&str; 2] = ["0A", "07"];
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Protocol {
+    Tcp,
+    Udp,
+}
 
 /// A process that listens.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,25 +26,34 @@ pub(super) struct Holder {
 
 impl Holder {
     /// The process that listens on this port. `None` if there is none, or if it cannot be identified.
-    pub(super) fn find(port: u16, protocol: &str) -> Option<Self> {
-        let tables = [format!("/proc/net/{protocol}"), format!("/proc/net/{protocol}6")];
-        let tables = tables.iter().filter_map(|table| fs::read_to_string(table).ok());
-        let sockets: Vec<Socket> = tables.flat_map(|table| sockets(&table, port)).collect();
-        let uid = &sockets.first()?.uid;
-        let all: Vec<Process> =
-            fs::read_dir("/proc").ok()?.flatten().filter_map(|entry| Process::read(&entry.path())).collect();
-        let holds = |process: &&Process| sockets.iter().any(|socket| process.sockets.contains(&socket.name));
+    pub(super) fn find(port: u16, protocol: Protocol) -> Option<Self> {
+        let sockets = sockets(port, protocol);
+        let uid = sockets.first()?.uid;
+        // A process may end meanwhile, or hide its files.
+        let all = Vec::from_iter(process::all_processes().ok()?.flatten());
+        let holds = |process: &&Process| {
+            let mut files = process.fd().into_iter().flatten().flatten();
+            files.any(|file| sockets.iter().any(|socket| file.target == FDTarget::Socket(socket.inode)))
+        };
         if let Some(found) = all.iter().find(holds) {
-            return Some(found.holder.clone());
+            return Self::read(found);
         }
         // Ditto's services hide their files, even from other processes of their user.
-        let mut services = all.iter().filter(|process| {
-            let Holder { pid, name, .. } = &process.holder;
-            name.starts_with("ditto-") && process.is_service && process.uid == *uid && *pid != std::process::id()
-        });
-        let candidate = services.next()?;
-        let is_ambiguous = services.next().is_some();
-        if is_ambiguous { None } else { Some(candidate.holder.clone()) }
+        let is_service = |process: &&Process| {
+            process.status().is_ok_and(|status| status.name.starts_with("ditto-") && status.ruid == uid)
+                && process.cmdline().is_ok_and(|words| words.iter().any(|word| word == "run"))
+                && process.pid.cast_unsigned() != std::process::id()
+        };
+        match Vec::from_iter(all.iter().filter(is_service))[..] {
+            [only] => Self::read(only),
+            _ => None,
+        }
+    }
+
+    fn read(process: &Process) -> Option<Self> {
+        let stat = process.stat().ok()?;
+        // `T` is stopped by a signal, `t` by a debugger.
+        Some(Self { pid: stat.pid.cast_unsigned(), name: stat.comm, stopped: matches!(stat.state, 'T' | 't') })
     }
 
     pub(super) fn is(&self, program: &str) -> bool {
@@ -48,67 +63,39 @@ impl Holder {
 
 /// Whether two TCP sockets listen on this port with the same address, or one of them with all addresses.
 pub(super) fn is_shared(port: u16) -> bool {
-    let mut tables = ["/proc/net/tcp", "/proc/net/tcp6"].into_iter().filter_map(|table| fs::read_to_string(table).ok());
-    tables.any(|table| overlap(&sockets(&table, port)))
+    overlap(&sockets(port, Protocol::Tcp))
 }
 
 fn overlap(sockets: &[Socket]) -> bool {
     sockets.iter().any(|one| {
-        let is_wildcard = one.host.bytes().all(|digit| digit == b'0');
-        sockets.iter().any(|other| other.name != one.name && (is_wildcard || other.host == one.host))
+        let covers = |other: &Socket| one.address.ip().is_unspecified() || other.address == one.address;
+        let mut others = sockets.iter().filter(|other| other.inode != one.inode);
+        others.any(|other| other.address.is_ipv4() == one.address.is_ipv4() && covers(other))
     })
 }
 
-struct Process {
-    holder: Holder,
-    uid: String,
-    /// Its sockets, if this user may see them.
-    sockets: Vec<String>,
-    /// Whether its command is `run`.
-    is_service: bool,
-}
-
-impl Process {
-    fn read(path: &Path) -> Option<Self> {
-        let pid = path.file_name()?.to_str()?.parse().ok()?;
-        let status = fs::read_to_string(path.join("status")).ok()?;
-        let field = |name: &str| status.lines().find_map(|line| line.strip_prefix(name)).unwrap_or_default().trim();
-        let files = fs::read_dir(path.join("fd")).into_iter().flatten().flatten();
-        let targets = files.filter_map(|file| fs::read_link(file.path()).ok()?.into_os_string().into_string().ok());
-        let arguments = fs::read(path.join("cmdline")).unwrap_or_default();
-        Some(Self {
-            // `T` is stopped by a signal, `t` by a debugger.
-            holder: Holder { pid, name: field("Name:").to_owned(), stopped: field("State:").starts_with(['T', 't']) },
-            uid: field("Uid:").split_whitespace().next()?.to_owned(),
-            sockets: targets.filter(|target| target.starts_with("socket:")).collect(),
-            is_service: arguments.split(|byte| *byte == 0).any(|argument| argument == b"run"),
-        })
-    }
-}
-
 struct Socket {
-    /// The local IP address, in hexadecimal.
-    host: String,
-    /// As `/proc/PID/fd` has it.
-    name: String,
-    uid: String,
+    address: SocketAddr,
+    inode: u64,
+    uid: u32,
 }
 
-/// The sockets that listen on this port, from `/proc/net/tcp` or `udp`.
-fn sockets(table: &str, port: u16) -> Vec<Socket> {
-    let port = format!(":{port:04X}");
-    let socket = |line: &str| {
-        let columns: Vec<&str> = line.split_whitespace().collect();
-        let is_listening = columns.get(1)?.ends_with(&port) && LISTENING.contains(columns.get(3)?);
-        let uid = columns.get(7)?;
-        let inode = columns.get(9)?;
-        is_listening.then(|| Socket {
-            host: columns[1].trim_end_matches(&port).to_owned(),
-            name: format!("socket:[{inode}]"),
-            uid: (*uid).to_owned(),
-        })
+/// The sockets that listen on this port. A table is missing without IPv6, and in a confined service.
+fn sockets(port: u16, protocol: Protocol) -> Vec<Socket> {
+    let mut sockets: Vec<Socket> = match protocol {
+        Protocol::Tcp => {
+            let all = [net::tcp(), net::tcp6()].into_iter().flatten().flatten();
+            let listening = all.filter(|one| one.state == TcpState::Listen);
+            listening.map(|one| Socket { address: one.local_address, inode: one.inode, uid: one.uid }).collect()
+        }
+        Protocol::Udp => {
+            let all = [net::udp(), net::udp6()].into_iter().flatten().flatten();
+            let unconnected = all.filter(|one| one.state == UdpState::Close);
+            unconnected.map(|one| Socket { address: one.local_address, inode: one.inode, uid: one.uid }).collect()
+        }
     };
-    table.lines().skip(1).filter_map(socket).collect()
+    sockets.retain(|socket| socket.address.port() == port);
+    sockets
 }
 
 #[cfg(test)]
@@ -121,7 +108,9 @@ mod tests {
     #[test]
     fn a_listening_process_is_found_by_its_port() {
         let (tcp, udp) = (TcpListener::bind("127.0.0.1:0").unwrap(), UdpSocket::bind("127.0.0.1:0").unwrap());
-        for (port, protocol) in [(tcp.local_addr().unwrap().port(), "tcp"), (udp.local_addr().unwrap().port(), "udp")] {
+        for (port, protocol) in
+            [(tcp.local_addr().unwrap().port(), Protocol::Tcp), (udp.local_addr().unwrap().port(), Protocol::Udp)]
+        {
             let holder = Holder::find(port, protocol).unwrap();
             assert_eq!((holder.pid, holder.stopped), (std::process::id(), false));
         }
@@ -131,8 +120,8 @@ mod tests {
 
     #[test]
     fn listeners_share_a_port_only_if_their_addresses_overlap() {
-        let line = |host: &str, inode: u32| format!("0: {host}:238C 00000000:0000 0A 0:0 0:0 0 1000 0 {inode}\n");
-        let shared = |other| overlap(&sockets(&format!("header\n{}{}", line("0100007F", 1), line(other, 2)), 9100));
-        assert_eq!(["0100007F", "00000000", "0200007F"].map(shared), [true, true, false]);
+        let socket = |host: [u8; 4], inode| Socket { address: (host, 9100).into(), inode, uid: 0 };
+        let shared = |other| overlap(&[socket([127, 0, 0, 1], 1), socket(other, 2)]);
+        assert_eq!([[127, 0, 0, 1], [0; 4], [127, 0, 0, 2]].map(shared), [true, true, false]);
     }
 }

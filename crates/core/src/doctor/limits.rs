@@ -118,6 +118,8 @@ async fn read_at_depth(rpc: &Rpc, depth: u64) -> Result<(), RpcError> {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use alloy::primitives::U64;
+    use serde_json::json;
     use std::sync::Arc;
 
     use ditto_chain::{Host, hosted};

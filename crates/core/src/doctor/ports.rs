@@ -5,7 +5,7 @@ use std::net::{IpAddr, SocketAddr, TcpListener, UdpSocket};
 use std::time::Duration;
 
 use super::finding::Findings;
-use super::holder::{Holder, is_shared};
+use super::holder::{Holder, Protocol, is_shared};
 pub use super::service::{NOT_IN_THE_SET, SIGNS_SOON};
 use crate::telemetry::status::Status;
 use crate::top::fetch;
@@ -25,7 +25,7 @@ pub async fn examine(
 ) {
     // A process of this binary that holds the port without answering is the service itself, which hangs.
     let binary = if service == "aggregator" { "ditto-aggregator" } else { "ditto-operator" };
-    let holder = if running.is_none() { Holder::find(at.port(), "tcp") } else { None };
+    let holder = if running.is_none() { Holder::find(at.port(), Protocol::Tcp) } else { None };
     let hung_process = holder.as_ref().filter(|holder| holder.is(binary));
     // A service that still waits for its chain has not opened its ports.
     let listens = running.as_ref().is_some_and(|status| !status.listen.is_empty());
@@ -78,12 +78,6 @@ pub async fn answers(binary: &str, at: SocketAddr) -> Option<Status> {
     (status.binary == binary).then_some(status)
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Protocol {
-    Tcp,
-    Udp,
-}
-
 /// Parses `/ip4/1.2.3.4/tcp/9100` and `/ip4/1.2.3.4/udp/9100/quic-v1`, with anything after them.
 fn parse(text: &str) -> Option<(SocketAddr, Protocol)> {
     let mut parts = text.split('/').skip(1);
@@ -107,12 +101,12 @@ fn check_port(
     runs: bool,
     hung_process: Option<&Holder>,
 ) {
-    let (bound, name, table) = match protocol {
-        Protocol::Tcp => (TcpListener::bind(at).map(drop), "TCP", "tcp"),
-        Protocol::Udp => (UdpSocket::bind(at).map(drop), "UDP", "udp"),
+    let (bound, name) = match protocol {
+        Protocol::Tcp => (TcpListener::bind(at).map(drop), "TCP"),
+        Protocol::Udp => (UdpSocket::bind(at).map(drop), "UDP"),
     };
     let in_use = bound.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::AddrInUse) && !runs;
-    let holder = if in_use { Holder::find(at.port(), table) } else { None };
+    let holder = if in_use { Holder::find(at.port(), protocol) } else { None };
     if let Some(own) = holder.as_ref().filter(|holder| Some(*holder) == hung_process) {
         return report_hung_process(findings, what, &format!("{name} {at}"), own);
     }
@@ -201,7 +195,7 @@ mod tests {
         check_port(&mut findings, "x", at, Protocol::Tcp, false, None);
         check_port(&mut findings, "x", at, Protocol::Tcp, true, None);
         check_port(&mut findings, "x", "192.0.2.1:9".parse().unwrap(), Protocol::Udp, false, None);
-        let own = Holder::find(at.port(), "tcp").unwrap();
+        let own = Holder::find(at.port(), Protocol::Tcp).unwrap();
         check_port(&mut findings, "x", at, Protocol::Tcp, false, Some(&own));
         let found = findings.list();
         assert_eq!(found[0].status, Finds::Fail);

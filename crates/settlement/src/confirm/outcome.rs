@@ -140,7 +140,8 @@ mod tests {
 
     fn log(address: Address, event: &impl SolEvent) -> Log {
         let data = event.encode_log_data();
-        Log { address, topics: data.topics().to_vec(), data: data.data, transaction_hash: B256::repeat_byte(8) }
+        let inner = alloy::primitives::Log { address, data };
+        Log { inner, transaction_hash: Some(B256::repeat_byte(8)), ..Log::default() }
     }
 
     fn executed(hash: B256, success: bool) -> EntryPoint::UserOperationEvent {

@@ -72,7 +72,7 @@ mod tests {
                 signers: Bytes::new(),
                 handedOver: Default::default(),
             };
-            let transaction = Transaction { from: Address::ZERO, input: Bytes::new() };
+            let transaction = Transaction::default();
             Certified::find(&event, transaction, &domain, relayed).map(|found| found.proposal)
         };
         assert_eq!(find(Some(proposal.clone())), Some(proposal.clone()));

@@ -6,8 +6,9 @@ use std::assert_matches;
 use alloy::consensus::{Transaction, TxEnvelope};
 use alloy::eips::eip2718::Decodable2718;
 
-use alloy::primitives::{Bytes, U64};
+use alloy::primitives::{B256, Bytes, U64};
 use ditto_testing::PATIENCE;
+use serde_json::json;
 
 use super::*;
 use crate::testing::{CHAIN, GWEI, Node, PAYEE, key, until};

@@ -23,7 +23,7 @@ impl MockTransport for ShallowPool {
             let data: Bytes = serde_json::from_value(request["params"][0]["data"].clone()).unwrap_or_default();
             let mut room = 3;
             let execute = |step: &CallSequence::Step| {
-                if step.callData == PURCHASE {
+                if step.callData[..] == *PURCHASE {
                     room += 1;
                 } else if room > 0 {
                     room -= 1;

@@ -1,6 +1,8 @@
 #![allow(clippy::unwrap_used)]
 
+use alloy::primitives::U64;
 use alloy::sol_types::{SolError, SolEvent};
+use serde_json::json;
 
 use super::*;
 use crate::fixtures::{GLAMSTERDAM, endpoint, revert};

@@ -1,7 +1,7 @@
 #![allow(clippy::unwrap_used)]
 use ditto_sandbox_api::{BLOCK_FIELDS, LOG_RANGE_BLOCKS, STATE_BLOCKS};
 use proptest::prelude::*;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::*;
 
