@@ -23,41 +23,10 @@ unexport MAKEFLAGS
 
 .PHONY: help
 help:
-	@echo "make demo       a whole network on this machine: 4 operators, 24 workflows, 300 watchers, 8 vaults, 10 slots"
-	@echo "make test       unit and contract tests, frozen hashes, 20 seeds, and one workflow from publication to execution"
-	@echo "make ci         what .ci/run checks after that: $(CI)"
-	@echo "make test-full  all other tests: $(FULL)"
-	@echo "                Each part of these two is a target. docs/design/contributing.md describes them."
-	@echo "make check      after a change: the linters and the unit tests"
-	@echo "make fmt        format the Rust code"
-	@echo "make references write the manual's generated pages, in docs/reference"
-	@echo "make abi-gen    compile contracts/ into abi/, from which the build generates Rust's bindings"
-	@echo
-	@echo "make jobs       payroll, billing, orders and other jobs at their real size, judged by balances"
-	@echo "make geth-jobs  only its payroll, billing and vaults on geth: at GWEI=92, and across Glamsterdam"
-	@echo "make crash      only its market crash, on the bytecode of Uniswap and Aave"
-	@echo "make soak       simulated networks from SEEDS=5000 other seeds, starting with FROM=1000"
-	@echo "make quorum     simulated quorums of unequal operators, beside the slowest one that they need"
-	@echo "make chaos      real processes under faults from SEED=1, for MINUTES=20"
-	@echo "make upgrades   running networks of earlier releases take the hard fork, or move to a successor"
-	@echo "make client     a network on geth, across Glamsterdam, judged by the reference model"
-	@echo "make access-lists    the same on ethrex, whose block access lists the operators must follow"
-	@echo "make geth-network    the test network on geth, until Ctrl-C; FLAGS=--help lists its flags"
-	@echo "make bench      bursts, processor time and latency, beside a keeper bot and other peers, into target/bench.json"
-	@echo "make coverage   the lines of the contracts that their tests reach"
-	@echo "make slither    static analysis of the contracts (needs slither-analyzer from PyPI)"
-	@echo "make prove      symbolic proofs of the validator module's bytecode, with halmos"
-	@echo "make fuzz       every decoder and parser against hostile bytes, for a bounded time"
-	@echo "make mutants    which changes of the evaluator's rules its tests miss; SHARD=0/8 tries an eighth"
-	@echo "make audit      licences, sources and security advisories of dependencies, by deny.toml"
-	@echo
-	@echo "make deb        Debian packages of the three binaries, in target/debian"
-	@echo "make packages-test   runs these packages under systemd in a clean Debian, upgrades earlier ones, and builds the image"
-	@echo "make release    builds the packages and the book, tests the packages, and assembles target/release-candidate"
-	@echo "make book       the manual as a web site, in target/book"
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 .PHONY: demo
-demo:
+demo: ## a whole network on this machine: 4 operators, 24 workflows, 300 watchers, 8 vaults, 10 slots
 	@echo "The demo compiles its programs first. A first build takes about 16 minutes on two 2.0 GHz cores; the demo itself takes one."
 	@scripts/setup.sh
 	cargo build --workspace --bin ditto-devnet --bin ditto-operator --bin ditto-aggregator
@@ -65,7 +34,7 @@ demo:
 	$(if $(DETAILS),,@echo "'make demo DETAILS=1' also shows where the time, the gas and the payments go.")
 
 .PHONY: check
-check: lint unit-tests
+check: lint unit-tests ## after a change: the linters and the unit tests
 
 .PHONY: programs
 programs: setup
@@ -75,7 +44,7 @@ programs: setup
 
 # solc uses one core, so it runs beside cargo.
 .PHONY: test
-test: setup
+test: setup ## unit and contract tests, frozen hashes, 20 seeds, and one workflow from publication to execution
 	@$(MAKE) --no-print-directory --jobs=2 compile-contracts compile-tests
 	@$(MAKE) --no-print-directory unit-tests contracts seeds first-workflow
 
@@ -110,7 +79,7 @@ first-workflow: programs
 
 CI := lint integration files successor
 .PHONY: ci
-ci: $(CI)
+ci: $(CI) ## what .ci/run checks after `make test`
 
 .PHONY: lint
 lint: lint-scripts clippy
@@ -152,7 +121,7 @@ successor: setup-scenarios programs
 
 FULL := sim quorum forks guide small-jobs stake nat networks alerts clippy-wasm npm doc-tests
 .PHONY: test-full
-test-full: $(FULL)
+test-full: $(FULL) ## all other tests. Each part is a target: docs/design/contributing.md
 
 .PHONY: sim
 sim: programs
@@ -162,7 +131,7 @@ sim: programs
 
 # Compares quorums of unequal operators with the slowest one that they need: docs/design/performance.md.
 .PHONY: quorum
-quorum: programs
+quorum: programs ## simulated quorums of unequal operators, beside the slowest one that they need
 	cargo test --workspace --test seeds -- --ignored --nocapture
 
 # forge writes chains and transactions, and revm replays them under a fork that forge does not know.
@@ -229,7 +198,7 @@ doc-tests: setup
 
 # Ordinary jobs at their real size: scenarios/jobs/README.md.
 .PHONY: jobs
-jobs: setup-scenarios programs
+jobs: setup-scenarios programs ## payroll, billing, orders and other jobs at their real size, judged by balances
 	$(PYTHON) -m scenarios.jobs --latency 100 --age-days 180
 	$(PYTHON) -m scenarios.jobs.restarts
 	$(PYTHON) -m scenarios.jobs --rollup
@@ -245,14 +214,14 @@ jobs: setup-scenarios programs
 
 # scenarios/crash/README.md.
 .PHONY: crash
-crash: setup-scenarios setup-geth programs
+crash: setup-scenarios setup-geth programs ## only its market crash, on the bytecode of Uniswap and Aave
 	$(PYTHON) -m scenarios.crash --preset ethereum
 	$(PYTHON) -m scenarios.crash --preset base
 	$(PYTHON) -m scenarios.crash.on_geth
 
 GWEI ?= 92
 .PHONY: geth-jobs
-geth-jobs: setup-scenarios setup-geth programs
+geth-jobs: setup-scenarios setup-geth programs ## only its payroll, billing and vaults on geth: at GWEI=92, and across Glamsterdam
 	$(PYTHON) -m scenarios.jobs --geth --operators 2 --base-fee $(GWEI)
 	$(PYTHON) -m scenarios.jobs --geth --operators 2 --fork
 	$(PYTHON) -m scenarios.jobs.vaults --geth --base-fee $(GWEI)
@@ -260,20 +229,20 @@ geth-jobs: setup-scenarios setup-geth programs
 
 # scenarios/README.md.
 .PHONY: geth-network
-geth-network: setup-geth programs
+geth-network: setup-geth programs ## the test network on geth, until Ctrl-C; FLAGS=--help lists its flags
 	python3 -m scenarios.geth $(FLAGS)
 
 SEEDS ?= 5000
 FROM ?= 1000
 .PHONY: soak
-soak: programs
+soak: programs ## simulated networks from SEEDS=5000 other seeds, starting with FROM=1000
 	target/debug/ditto-sim --seeds $(SEEDS) --from $(FROM)
 
 # scenarios/chaos/README.md.
 SEED ?= 1
 MINUTES ?= 20
 .PHONY: chaos
-chaos:
+chaos: ## real processes under faults from SEED=1, for MINUTES=20
 	@scripts/setup.sh chaos
 	$(PYTHON) -m unittest --quiet scenarios.chaos.test_audit
 	cargo build --workspace --bins
@@ -283,7 +252,7 @@ chaos:
 # It builds both releases.
 LAST_RELEASE = $$(scripts/earlier-release.sh 7fdf426e)
 .PHONY: upgrades
-upgrades: setup-scenarios programs
+upgrades: setup-scenarios programs ## running networks of earlier releases take the hard fork, or move to a successor
 	$(PYTHON) -m scenarios.upgrades.fork "$(LAST_RELEASE)"
 	$(PYTHON) -m scenarios.upgrades.fork "$$(scripts/earlier-release.sh f9175a91)"
 	$(PYTHON) -m scenarios.upgrades.fork "$$(scripts/earlier-release.sh f9175a91)" --late 10
@@ -293,87 +262,88 @@ upgrades: setup-scenarios programs
 	$(PYTHON) -m scenarios.upgrades.revision "$$(scripts/earlier-release.sh 7fdf426e)"
 
 .PHONY: client
-client: setup-geth programs
+client: setup-geth programs ## a network on geth, across Glamsterdam, judged by the reference model
 	tests/client/scenario.py --access-lists target/debug
 
 # A second client's `eth_getBlockAccessList`. This builds ethrex, and waits five minutes for the fork.
 .PHONY: access-lists
-access-lists: programs
+access-lists: programs ## the same on ethrex, whose block access lists the operators must follow
 	@scripts/setup.sh ethrex
 	cd tests/client/node && cargo fmt --check && cargo build --locked --target-dir $(CURDIR)/target/client
 	tests/client/scenario.py --access-lists target/debug target/client/debug/ethrex-dev-node '{port}' 330
 
 .PHONY: bench
-bench: setup
+bench: setup ## bursts, processor time and latency, beside a keeper bot and other peers, into target/bench.json
 	scripts/bench.sh
 
 # forge compiles everything again.
 .PHONY: coverage
-coverage: setup
+coverage: setup ## the lines of the contracts that their tests reach
 	cd contracts && FOUNDRY_PROFILE=coverage $(FORGE) coverage --report summary --report lcov --report-file cache/lcov.info
 
 .PHONY: slither
-slither: setup
+slither: setup ## static analysis of the contracts (needs slither-analyzer from PyPI)
 	scripts/slither.sh
 
 # In no tier, because the bytecode is frozen: docs/design/security.md.
 .PHONY: prove
-prove:
+prove: ## symbolic proofs of the validator module's bytecode, with halmos
 	@scripts/setup.sh prove
 	scripts/prove.py
 
 # `make test` runs every target only on its seeds.
 .PHONY: fuzz
-fuzz: setup
+fuzz: setup ## every decoder and parser against hostile bytes, for a bounded time
 	scripts/fuzz.sh
 
 # Builds the tests once for each mutant. It changes the sources in place, to reuse target/debug.
 SHARD ?= 0/1
 .PHONY: mutants
-mutants: setup
+mutants: setup ## which changes of the evaluator's rules its tests miss; SHARD=0/8 tries an eighth
 	scripts/tools.sh cargo-mutants
 	target/tools/bin/cargo-mutants mutants --package ditto-evaluator --in-place --shard $(SHARD) $(MUTANTS)
 
 .PHONY: deb
-deb: setup
+deb: setup ## Debian packages of the three binaries, in target/debian
 	scripts/deb.sh
 
 # In no tier, because it needs release builds, which take longer than all tests, root, and on the first run
 # a Debian mirror. PACKAGES names a directory with finished packages.
 .PHONY: packages-test
-packages-test: setup-python programs
+packages-test: setup-python programs ## runs these packages under systemd in a clean Debian, upgrades earlier ones, and builds the image
 	packaging/test.sh
 	packaging/image.sh $(PACKAGES)
 
 # docs/design/contributing.md.
 .PHONY: release
-release: setup-python
+release: setup-python ## builds the packages and the book, tests the packages, and assembles target/release-candidate
 	@scripts/release/main.py
 
 # In no tier, because cargo-deny takes minutes to build, and its findings change without a change in this
 # repository.
 .PHONY: audit
-audit:
+audit: ## licences, sources and security advisories of dependencies, by deny.toml
 	scripts/audit.sh
 
 # Uses the mdBook in PATH, or builds a pinned one.
 .PHONY: book
-book:
+book: ## the manual as a web site, in target/book
 	@command -v mdbook >/dev/null || { scripts/setup.sh build && scripts/tools.sh mdbook; }
 	PATH="$$PATH:$(CURDIR)/target/tools/bin" mdbook build
 
 .PHONY: references
-references: setup-scenarios programs
+references: setup-scenarios programs ## write the manual's generated pages, in docs/reference
 	scripts/metrics.sh
 	$(PYTHON) scripts/references.py
 
 .PHONY: abi-gen
-abi-gen: setup
+abi-gen: setup ## compile contracts/ into abi/, from which the build generates Rust's bindings
 	scripts/abi.sh
 
 .PHONY: fmt
-fmt:
+fmt: setup-lint ## format all code that `make lint` checks
 	cargo fmt --all
+	scripts/lint_scripts.py --format
 
 .PHONY: setup
 setup:

@@ -2,8 +2,10 @@
 """Lints the Python, shell, TypeScript and JavaScript files that `scripts/lint-exempt.txt` does not list.
 
 Linters run on all of these files, and type checkers on those that are not tests. `scripts/setup.sh lint` installs the tools.
+With `--format`, it formats the files instead.
 """
 
+import argparse
 import json
 import os
 import re
@@ -155,7 +157,17 @@ def lint_javascript(files: list[Path]) -> dict[str, bool]:
         }
 
 
+def format_files(files: dict[Language, list[Path]]) -> bool:
+    python = run(*PYTHON, "ruff", "format", "--no-cache", *files[Language.PYTHON])
+    scripts = [file for file in files[Language.JAVASCRIPT] if file.suffix in SUFFIXES[Language.JAVASCRIPT]]
+    javascript = run(NPM_TOOLS / "biome", "format", "--write", "--colors=off", *scripts)
+    return python and javascript
+
+
 def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--format", action="store_true", help="format the files instead of checking them")
+    options = parser.parse_args()
     os.chdir(ROOT)
     exempt = {Path(line) for line in EXEMPT.read_text().splitlines() if line and not line.startswith("#")}
     missing = sorted(file for file in exempt if not file.is_file())
@@ -166,6 +178,8 @@ def main() -> None:
     for file in repository_files():
         if file not in exempt and not STORED.match(file.as_posix()) and (language := language_of(file)):
             files[language].append(file)
+    if options.format:
+        sys.exit(0 if format_files(files) else 1)
     linters = {Language.PYTHON: lint_python, Language.SHELL: lint_shell, Language.JAVASCRIPT: lint_javascript}
     results = {str(EXEMPT): not missing}
     for language, group in files.items():

@@ -5,6 +5,7 @@ use ditto_core::onchain_config::{
 };
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::network::NetworkConfig;
+use ditto_system::Untrusted;
 use serde_json::json;
 
 use crate::bindings::AttestationCenter;
@@ -130,7 +131,7 @@ fn read_settled_text(planner: &mut Planner, center: Contract) -> Result<Option<S
 /// The lines of `text` that `other` lacks.
 fn missing_lines(text: &str, other: &str) -> Vec<String> {
     let missing = text.lines().filter(|line| !other.lines().any(|same| same == *line));
-    missing.map(|line| line.replace(char::is_control, " ")).collect()
+    missing.map(|line| Untrusted(line).to_string()).collect()
 }
 
 pub fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {

@@ -6,6 +6,7 @@ use ditto_core::doctor::{Finding, Findings};
 use ditto_core::onchain_config::{Announced, foreign_power_source};
 use ditto_protocol::edition::EDITION;
 use ditto_stake::unlisted_strategies;
+use ditto_system::Untrusted;
 use revm::bytecode::opcode::PUSH32;
 use tokio::runtime::Handle;
 
@@ -151,7 +152,7 @@ fn check_settings(planner: &mut Planner, deployment: &Deployment, findings: &mut
     let announced = match &deployment.announced {
         Ok(announced) => announced,
         Err(problem) => {
-            findings.fail(SETTINGS, "announcement", problem.replace(char::is_control, " "), CORRECT_FILE);
+            findings.fail(SETTINGS, "announcement", Untrusted(problem).to_string(), CORRECT_FILE);
             return Ok(());
         }
     };

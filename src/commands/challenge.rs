@@ -18,6 +18,7 @@ use serde_json::{Value, json};
 use crate::config::OperatorConfig;
 use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out, refused};
 use ditto_core::terminal::{BOLD, DIM};
+use ditto_system::Untrusted;
 
 const HONEST: &str = "which an honest operator with a faulty endpoint can cause too";
 const BOUNTY: &str = "L1 pays any bounty for contradictory votes to the first who sends them with `--l1`.";
@@ -281,8 +282,8 @@ impl ChallengeClient {
             let fault = record.map_or_default(Record::label);
             let operator = operator.map_or_default(|operator| operator.to_string());
             // Another person may have written the file and its name.
-            let name = file.name.replace(char::is_control, " ");
-            let why = why.replace(char::is_control, " ");
+            let name = Untrusted(&file.name);
+            let why = Untrusted(why);
             println!("{slot:>10}  {fault:<9}  {operator:<42}  {name}\n{:12}{DIM}{why}{DIM:#}", "");
         }
         if rows.iter().any(|row| row.state == "convicts") {

@@ -10,6 +10,7 @@ use crate::config::OperatorConfig;
 use crate::observe::history::{Event, Line, chain, is_ended, trace};
 use crate::slashing_protection::Journal;
 use ditto_core::terminal::with_causes;
+use ditto_system::Untrusted;
 
 #[derive(Args)]
 pub struct TraceOptions {
@@ -42,7 +43,7 @@ pub fn act(options: &TraceOptions, config: &OperatorConfig) -> anyhow::Result<bo
         anyhow::bail!(
             "`state_dir` ({}) belongs to network {}: give each instance its own",
             config.state_dir.display(),
-            sanitize(&other)
+            Untrusted(&other)
         );
     }
     let lines = trace(&config.state_dir, workflow, slot)
@@ -67,7 +68,7 @@ pub fn act(options: &TraceOptions, config: &OperatorConfig) -> anyhow::Result<bo
             let offset = i128::from(line.at_ms) - i128::from(start);
             let offset = if line.event.is_shown() { String::new() } else { format!("{offset} ms") };
             let attempt = if line.attempt == line.slot { String::new() } else { format!("  [slot {}]", line.attempt) };
-            println!("{offset:>11}  {}{attempt}", sanitize(&line.event));
+            println!("{offset:>11}  {}{attempt}", Untrusted(&line.event));
         }
     }
     if options.offline || is_ended(&lines) {
@@ -80,7 +81,7 @@ pub fn act(options: &TraceOptions, config: &OperatorConfig) -> anyhow::Result<bo
                 if options.json {
                     println!("{}", serde_json::to_string(event)?);
                 } else {
-                    println!("{:>11}  {}", "", sanitize(event));
+                    println!("{:>11}  {}", "", Untrusted(event));
                 }
             }
             if !options.json && !events.iter().any(Event::is_end) {
@@ -111,11 +112,6 @@ fn not_executed_message(network: &NetworkConfig, lines: &[Line], now: u64) -> St
     "the chain does not show it executed".to_owned()
 }
 
-/// Replaces control characters for the terminal, because workflows and contracts write some of the text.
-fn sanitize(what: &dyn std::fmt::Display) -> String {
-    what.to_string().chars().map(|c| if c.is_control() { '\u{fffd}' } else { c }).collect()
-}
-
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
@@ -140,10 +136,5 @@ mod tests {
         let lines = [Line { at_ms: 0, workflow: 3, slot: 65, attempt: 70, event }];
         assert!(not_executed_message(&network, &lines, 146).ends_with("yet; it may be until slot 73"));
         assert!(not_executed_message(&network, &lines, 147).ends_with("executed"));
-    }
-
-    #[test]
-    fn control_characters_in_untrusted_text_are_removed() {
-        assert_eq!(sanitize(&"\u{1b}[2Jgone\nagain"), "\u{fffd}[2Jgone\u{fffd}again");
     }
 }

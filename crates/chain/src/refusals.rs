@@ -3,6 +3,7 @@
 use crate::bindings::EntryPoint::{FailedOp, FailedOpWithRevert};
 use crate::bindings::validator_module::DittoValidatorModule::DittoValidatorModuleErrors as Refusal;
 use alloy::sol_types::{Revert, SolError, SolInterface};
+use ditto_system::Untrusted;
 
 /// Longest text from another contract that is shown.
 const MAX_SHOWN_CHARS: usize = 300;
@@ -19,7 +20,7 @@ pub fn refusal_in_words(data: &[u8]) -> Option<String> {
         let why = refusal_of_module(&failed.inner)
             .or_else(|| Revert::abi_decode(&failed.inner).ok().map(|revert| revert.reason));
         return Some(match why {
-            Some(why) => printable(&why),
+            Some(why) => Untrusted(why).shortened(MAX_SHOWN_CHARS),
             None if failed.inner.is_empty() => {
                 format!("{}, without a reason", explain_entry_point_code(&failed.reason))
             }
@@ -40,7 +41,7 @@ pub fn refusal_in_words(data: &[u8]) -> Option<String> {
 
 /// The EntryPoint's text, and the meaning of its code.
 fn explain_entry_point_code(reason: &str) -> String {
-    let reason = printable(reason);
+    let reason = Untrusted(reason).shortened(MAX_SHOWN_CHARS);
     let meaning = match reason.get(..4) {
         Some("AA21") => "the account's deposit and balance do not pay for the operation's gas",
         Some("AA22") => "the operation is not valid yet, or not any more",
@@ -101,11 +102,6 @@ pub fn refusal_of_module(data: &[u8]) -> Option<String> {
             message.split_once('(').map_or(message.as_str(), |(_, rest)| rest.trim_end_matches(')')).to_owned()
         }
     })
-}
-
-/// One line without control characters: another contract may have written the text.
-fn printable(text: &str) -> String {
-    text.chars().filter(|c| !c.is_control()).take(MAX_SHOWN_CHARS).collect()
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@
 //! - [`store`]: durable files that detect a rollback;
 //! - [`health`]: the checks that decide whether a process is ready;
 //! - [`backoff`]: delays that double with each failure;
-//! - [`eviction`]: making room in a full cache;
+//! - [`cache`]: a shared map of bounded size;
 //! - [`threads`], [`owner`], [`ports`], [`panics`]: the process, its files and its ports.
 
 #![cfg_attr(not(test), warn(unused_crate_dependencies))]

@@ -1,5 +1,5 @@
 //! Files, time and the terminal, for code that runs both natively and as WebAssembly. In WebAssembly the standard library's
-//! functions for them compile, but fail or panic.
+//! functions for them compile, but fail or panic. [`Untrusted`] renders other people's text.
 
 #![cfg_attr(not(any(test, target_family = "wasm")), warn(unused_crate_dependencies))]
 
@@ -9,6 +9,7 @@ mod entry;
 mod host;
 #[cfg(not(target_family = "wasm"))]
 mod native;
+mod untrusted;
 #[cfg(target_family = "wasm")]
 mod wasm;
 
@@ -23,3 +24,4 @@ pub use entry::Entry;
 #[cfg(target_family = "wasm")]
 pub use host::{finish_task, host, host_task};
 pub use target::*;
+pub use untrusted::Untrusted;

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use alloy::transports::http::reqwest::{self, Client, StatusCode, Url};
 use ditto_chain::{Answer, RpcError, RpcUrl, http};
+use ditto_system::Untrusted;
 use serde_json::value::to_raw_value;
 use serde_json::{Value, json};
 
@@ -89,7 +90,7 @@ fn read(chain: u64, status: StatusCode, response: &Value, failed: impl Fn(String
         return Err(failed(format!("it responds with {status} and no JSON-RPC")));
     }
     let text = error.as_str().or(error["message"].as_str()).unwrap_or("an error without a message");
-    let message = text.chars().filter(|c| !c.is_control()).take(MESSAGE_CHARS).collect();
+    let message = Untrusted(text).shortened(MESSAGE_CHARS);
     Err(match error["code"].as_i64() {
         Some(code) => RpcError::Node { chain, code, message },
         None => failed(format!("it responds with {status}: {message}")),

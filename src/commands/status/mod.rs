@@ -25,6 +25,7 @@ use super::source::Source;
 use crate::config::{KeysConfig, OperatorConfig};
 use crate::transactions::block_on;
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging, with_causes};
+use ditto_system::Untrusted;
 
 /// The hint for when the chain cannot be read.
 const OFFLINE_HINT: &str = "`ditto-operator top` shows a running operator, `ditto-operator doctor` what is wrong";
@@ -182,7 +183,7 @@ fn print_process(listen_address: SocketAddr, running: Option<&Status>) {
     for (name, reason) in reasons() {
         // Checks that are merely starting would hide the real problems.
         if are_all_starting || reason != STARTING {
-            println!("  {WARNING}{name}{WARNING:#}: {}", reason.replace(char::is_control, " "));
+            println!("  {WARNING}{name}{WARNING:#}: {}", Untrusted(reason));
         }
     }
     println!();

@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 use super::{ether, flag_row, row};
 use crate::commands::executor::ExecutorTarget;
 use ditto_core::terminal::{BOLD, DIM, WARNING, hanging};
+use ditto_system::Untrusted;
 
 /// The executor's state, from the chain and from the running process.
 pub struct VaultsStatus<'a> {
@@ -142,7 +143,7 @@ fn print_totals(running: &ExecutorStatus) {
                 &missed,
                 &format!("the last one {}, epoch {}, slot {}", time(last.at), last.epoch, last.slot),
             );
-            println!("  {:<12} {}", "", hanging(&last.reason.replace(char::is_control, " "), 15));
+            println!("  {:<12} {}", "", hanging(&Untrusted(&last.reason).to_string(), 15));
         }
     }
 }

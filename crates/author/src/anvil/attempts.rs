@@ -42,7 +42,7 @@ impl Attempts for AnvilAttempts<'_> {
     const CLOCK_JUMPS: bool = true;
 
     async fn last_empty(&self, workflow: WorkflowId) -> anyhow::Result<Option<Slot>> {
-        let value: U256 = self.anvil.rpc.storage(DEPLOYER, storage_key(workflow).into(), LATEST).await?;
+        let value: U256 = self.anvil.rpc.storage(DEPLOYER, storage_key(workflow), LATEST).await?;
         Ok(Slot::try_from(value)?.checked_sub(1))
     }
 

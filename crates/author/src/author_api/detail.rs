@@ -46,13 +46,10 @@ const MANY_RUNS: u64 = 1_000;
 /// The page, and the first due time on it.
 pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> anyhow::Result<(String, Option<i64>)> {
     let _cache = Cache::open(network);
-    let mut full = FullStatus::read(network, id, EXECUTIONS, &Nearby::nothing(), None, Some(losses::RUNS)).await?;
+    let report = Report { runs: recent.of(id), failing_checks: Vec::new() };
+    let mut full = FullStatus::read(network, id, EXECUTIONS, &Nearby::nothing(), None, losses::RUNS, report).await?;
     let found = published::find(network, id).await?;
-    let session = SessionId { account: full.status.account, session_key: full.status.session_key };
-    let mut report = Report { runs: recent.of(id), failing_checks: Vec::new() };
-    report.explain(network, id, session, &full.decoder).await;
-    full.add_hindrances(layout::stalled(&report.runs));
-    full.add_report(report);
+    let session = SessionId::from(&found.workflow);
     let decoder = full.decoder.clone();
     let summary = match full.summary.take() {
         Some(summary) => summary,
@@ -63,7 +60,6 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
         }
     };
     let mut allowed = Allowed::read(network, session, decoder).await?;
-    full.diagnostics.extend(findings::spent_budget(&full.diagnostics, &summary, &allowed.permissions));
     let status = &full.status;
     let balances = Balances::read(network, status.account).await?;
     let code = published::code(network, &found).await.and_then(|code| crate::model::restored::text_or_calls(&code));
@@ -131,6 +127,7 @@ fn render_header(full: &FullStatus, summary: &Summary, purpose: Option<&str>) ->
         p.quiet { "of " (layout::link(account)) }
         p { (layout::summary(Some(summary), purpose, status.executed + status.executed_earlier)) }
         (layout::problems(Vec::from_iter((!problems.is_empty()).then(|| findings::render(problems)))))
+        @if let Some(run) = full.losses.progress.as_ref().filter(|run| run.open > 0) { p.warn { (Text(capitalised(&run.in_words()))) "." } }
         @for note in notes { p { small { (Text(findings::sentence(note))) } } }
         @if let Some(follows) = &status.follows { details { summary { "A curator maintains its code" } (prose(&follows.in_words())) } }
         // An ended version's session may belong to its successor. The account's page knows that.

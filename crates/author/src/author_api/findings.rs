@@ -1,17 +1,14 @@
 //! Rewords diagnostics for owners. Most original messages name manifest keys, selectors or raw amounts, so they appear
 //! only on request.
 
-use alloy::primitives::U256;
 use ditto_evaluator::{Code, Diagnostic, Severity};
 use maud::{Html, html};
 use serde_json::Value;
 
 use crate::author_api::html::Text;
 use crate::author_api::layout::{capitalised, prose};
-use crate::chain::permissions::Permissions;
 use crate::model::state::State;
 use crate::model::units::{counted, date};
-use crate::trial::summary::Summary;
 
 pub(crate) fn needs_attention(found: &Diagnostic, state: State) -> bool {
     match (found.code, found.severity) {
@@ -33,18 +30,6 @@ pub(crate) fn render<'a>(all: impl IntoIterator<Item = &'a Diagnostic>) -> Html 
         (Text(sentences.join(" ")))
         details { summary { "Technical details" } @for found in all { p { (prose(&found.to_string())) } } }
     }
-}
-
-/// Explains an operator's refusal, if today's budget does not cover the calls of the last run.
-pub(crate) fn spent_budget(found: &[Diagnostic], summary: &Summary, permissions: &Permissions) -> Option<Diagnostic> {
-    let has = |code| found.iter().any(|found| found.code == code);
-    if !has(Code::OperatorReport) || has(Code::BudgetSpent) {
-        return None;
-    }
-    let calls = summary.calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
-    // Calls that an unspent budget would refuse too have another problem.
-    let spent = permissions.refusal(calls, None).today.filter(|refusal| refusal.code == Code::BudgetSpent)?;
-    Some(spent.with_severity(Severity::Warning))
 }
 
 fn is_uncertain(found: &Diagnostic) -> bool {

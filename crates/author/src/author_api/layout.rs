@@ -10,11 +10,8 @@ use crate::author_api::html::Text;
 use crate::chain::published::times;
 use crate::model::state::State;
 use crate::model::units::date;
-use crate::trial::assessment::Verdict;
+use crate::trial::assessment::{Verdict, is_untried};
 use crate::trial::summary::Summary;
-
-/// After this many runs in a row that reached no block, the delay is a problem.
-const STALLED: usize = 3;
 
 /// A complete HTML document around `body`.
 pub(crate) fn document(title: &str, body: &Html) -> String {
@@ -69,18 +66,6 @@ pub(crate) fn link(account: Address) -> Html {
     html! { a href={ "/account/" (account) } { (account) } }
 }
 
-/// Reports that the operator's latest runs reached no block.
-pub(crate) fn stalled(runs: &[Run]) -> Option<Diagnostic> {
-    let ended = runs.iter().filter(|run| !matches!(run.state.as_str(), "running" | "ready"));
-    let lost: Vec<&Run> = ended.take_while(|run| matches!(run.state.as_str(), "not_run" | "not_included")).collect();
-    if lost.len() < STALLED {
-        return None;
-    }
-    let last = lost.first()?;
-    let message = format!("this operator saw no result of its last {} runs: {}", lost.len(), last.reason.as_deref()?);
-    Some(Code::OperatorReport.error(message))
-}
-
 /// What a workflow does, what it has done, and what comes next. `purpose` is shown for a script.
 pub(crate) fn summary(summary: Option<&Summary>, purpose: Option<&str>, runs: u64) -> Html {
     html! {
@@ -112,6 +97,7 @@ pub(crate) fn badge(state: State, failing: bool, verdict: &Verdict, diagnostics:
         _ if failing => "bad",
         State::Resting => "bad",
         _ if verdict.is_unchecked() || (lacks_funds && state.goes_on()) => "warn",
+        State::Active if is_untried(diagnostics) => "quiet",
         State::Active | State::Waiting => "good",
         State::Paused => "warn",
         _ => "quiet",

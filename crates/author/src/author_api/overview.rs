@@ -16,20 +16,19 @@ use crate::author_api::directory::Directory;
 use crate::author_api::findings::{self, needs_attention};
 use crate::author_api::html::Text;
 use crate::author_api::layout::{self, badge, buttons, link, title};
+use crate::chain::governance;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
-use crate::chain::operator::Report;
 use crate::chain::residence::Residence;
 use crate::chain::session_id::SessionId;
 use crate::chain::wallet::{Maker, Wallet};
-use crate::chain::{governance, published};
 use crate::model::decoder::Decoder;
 use crate::model::due;
 use crate::model::sentence::short;
 use crate::model::state::State;
 use crate::model::tokens::Units;
-use crate::model::units::date;
-use crate::trial::assessment::Verdict;
+use crate::model::units::{counted, date};
+use crate::trial::assessment::{Verdict, is_untried};
 use crate::trial::listing::{self, Entry, Line, View};
 use crate::trial::vaults::{Vault, VaultRegistry, owned};
 
@@ -96,7 +95,7 @@ pub(crate) async fn page(
 async fn read_account(network: &Network, address: Address, recent: &Recent) -> anyhow::Result<Option<Account>> {
     let Network { rpc, contracts, block, .. } = network;
     let nearby = Nearby::nothing();
-    let mut entries = listing::entries(network, address, &nearby, View::Page).await?;
+    let entries = listing::entries(network, address, &nearby, View::Page(recent)).await?;
     let sessions = rpc.call(contracts.validator_module, &sessionKeysOfCall { account: address }, block.hash).await?;
     let has_sessions =
         !sessions.is_empty() || Residence::read(network, address).await?.old_sessions(network, address).await? > 0;
@@ -104,24 +103,13 @@ async fn read_account(network: &Network, address: Address, recent: &Recent) -> a
         return Ok(None);
     }
     let mut purposes = BTreeMap::new();
-    for Entry { line, verdict, session_key, diagnostics, summary, .. } in &mut entries {
+    for Entry { line, session_key, summary, .. } in &entries {
         let session = SessionId { account: address, session_key: *session_key };
-        if line.state == State::Active {
-            // This operator's runs replace a dry run, which visitors must not be able to start.
-            let mut report = Report { runs: recent.of(line.workflow), failing_checks: Vec::new() };
-            if !report.problems().is_empty() {
-                report.explain(network, line.workflow, session, &nearby.known).await;
-            }
-            diagnostics.extend(report.problems().into_iter().chain(layout::stalled(&report.runs)));
-            verdict.include(&*diagnostics);
-            line.failing = published::is_failing(line.state, diagnostics);
-        }
         if let Some(summary) = summary.as_ref()
             && !summary.is_certain
             && !line.state.is_over()
         {
             let allowed = Allowed::read(network, session, summary.decoder.clone()).await?;
-            diagnostics.extend(findings::spent_budget(diagnostics, summary, &allowed.permissions));
             purposes.extend(allowed.purpose().map(|purpose| (line.workflow, purpose)));
         }
     }
@@ -137,11 +125,15 @@ async fn read_account(network: &Network, address: Address, recent: &Recent) -> a
 fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[Diagnostic]) -> Html {
     let mut problems = Vec::new();
     let mut running = 0;
+    let mut untried = 0;
     let mut all = 0;
     for entry in accounts.iter().flat_map(|account| &account.entries) {
         let Entry { line, diagnostics, .. } = entry;
         all += usize::from(!line.state.is_over());
-        running += usize::from(line.state.goes_on() && entry.verdict.is_well());
+        if line.state.goes_on() && entry.verdict.is_well() {
+            let count = if is_untried(diagnostics) { &mut untried } else { &mut running };
+            *count += 1;
+        }
         let found = Vec::from_iter(diagnostics.iter().filter(|found| needs_attention(found, line.state)));
         if !found.is_empty() && (!line.state.is_over() || entry.has_recent_losses(due::now())) {
             problems.push(html! { (name(line)) ": " (findings::render(found)) });
@@ -164,7 +156,7 @@ fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[Di
         problems.push(findings::render(warnings));
     }
     html! {
-        h1 { @if all == 0 { "No workflow is running" } @else { (running) " of " (all) " workflows are running" } }
+        h1 { (heading(all, running, untried)) }
         p.quiet { (owner) }
         (layout::problems(problems))
         @for account in accounts { (render_account(account)) }
@@ -178,6 +170,21 @@ fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[Di
             p { small { "Any contract can name you as its owner. Send funds only to accounts that you know." } }
         }
     }
+}
+
+/// Only the `running` workflows are known to work. The `untried` ones depend on scripts, which the page does not run.
+fn heading(all: usize, running: usize, untried: usize) -> String {
+    if all == 0 {
+        return "No workflow is running".to_owned();
+    }
+    if untried == 0 {
+        return format!("{running} of {all} workflows are running");
+    }
+    let others = all - running - untried;
+    format!(
+        "{}: {running} running, {others} not running, {untried} with a script that this page cannot check",
+        counted(all, "workflow")
+    )
 }
 
 fn name(line: &Line) -> Html {
@@ -256,6 +263,14 @@ mod tests {
 
     use super::*;
     use crate::trial::summary::Summary;
+
+    #[test]
+    fn a_script_that_was_not_run_is_not_shown_as_healthy() {
+        let untried = [Code::ScriptNotRun.note("its script was not run")];
+        let shown = badge(State::Active, false, &Verdict::Waiting, &untried).into_string();
+        assert!(!shown.contains("good"), "{shown}");
+        assert!(heading(6, 2, 3).starts_with("6 workflows: 2 running, 1 not running, 3 with a script"));
+    }
 
     #[test]
     fn untrusted_text_is_escaped_in_pages() {

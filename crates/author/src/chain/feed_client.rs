@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, bail};
+use ditto_system::Untrusted;
 use ditto_workflow::feeds::{Feed, Held, Missing, Value, only};
 
 use crate::chain::http::{Endpoint, MAX_BODY, Response};
@@ -22,7 +23,7 @@ impl Endpoint {
         if status.is_success() {
             return text.ok().with_context(|| format!("{host} answers with something other than text"));
         }
-        let reason: String = text.unwrap_or_default().chars().filter(|c| !c.is_control()).take(MAX_REASON).collect();
+        let reason = Untrusted(text.unwrap_or_default().trim()).shortened(MAX_REASON);
         if quotes_refusal && !reason.is_empty() {
             bail!("{host} answers {status}: {reason}");
         }

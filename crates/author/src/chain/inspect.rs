@@ -526,7 +526,8 @@ fn evaluate(
     let state = found.state(limited, network.block.timestamp);
     let mut diagnostics = found.diagnostics(network, limited);
     let lacks_result = executions.first().or(earlier.first()).is_some_and(|last| last.ended == Ended::Unknown);
-    diagnostics.retain(|found| !(lacks_result && found.code == Code::IntervalWait));
+    // The end of the interval promises a run.
+    diagnostics.retain(|found| found.code != Code::IntervalWait || (state.goes_on() && !lacks_result));
     if state == State::Active {
         diagnostics.extend(reverts.pause(network.block.timestamp));
     }

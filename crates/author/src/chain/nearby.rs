@@ -8,6 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use alloy::primitives::Address;
+use ditto_system::Untrusted;
 
 use crate::chain::locate::NetworkFlags;
 use crate::chain::published::Found;
@@ -80,7 +81,7 @@ impl Nearby {
     pub(crate) fn name(&self, found: &Found) -> Option<String> {
         let published = found.options().name;
         let name = if published.is_empty() { self.names.get(&found.workflow.sessionKey)?.clone() } else { published };
-        Some(name.chars().map(|c| if c.is_control() { '\u{fffd}' } else { c }).take(SHOWN).collect())
+        Some(Untrusted(name).shortened(SHOWN))
     }
 }
 

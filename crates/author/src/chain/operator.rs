@@ -9,6 +9,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::spentCall;
 use ditto_chain::{LATEST, RpcError};
 use ditto_evaluator::{Code, Diagnostic};
 use ditto_protocol::task::{Region, Share, WorkflowId};
+use ditto_system::Untrusted;
 use ditto_workflow::history::recent::Run;
 use serde::Deserialize;
 
@@ -22,11 +23,13 @@ use crate::model::decoder::Decoder;
 const PARTS_SLOTS: u64 = 100_000;
 /// The longest time for the request.
 const TIMEOUT: Duration = Duration::from_secs(10);
+/// After this many runs in a row that reached no block, the delay is a problem.
+const STALLED: usize = 3;
 /// The largest accepted answer: eight runs, each with a reason.
 const MAX_REPORT_BYTES: usize = 64 * 1024;
 
 /// An operator's report on a workflow.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
 pub(crate) struct Report {
     /// The latest runs, newest first.
     pub runs: Vec<Run>,
@@ -79,8 +82,18 @@ impl Report {
                 run.reason.as_deref().unwrap_or("no reason is recorded")
             )
         });
-        // Text from the network must not control the terminal.
-        checks.chain(refused).map(|text| Code::OperatorReport.error(text.replace(char::is_control, " "))).collect()
+        let problems = checks.chain(refused).chain(self.stall());
+        problems.map(|text| Code::OperatorReport.error(Untrusted(text).to_string())).collect()
+    }
+
+    /// Says that the latest runs reached no block.
+    fn stall(&self) -> Option<String> {
+        let ended = self.runs.iter().filter(|run| !matches!(run.state.as_str(), "running" | "ready"));
+        let lost = Vec::from_iter(ended.take_while(|run| matches!(run.state.as_str(), "not_run" | "not_included")));
+        if lost.len() < STALLED {
+            return None;
+        }
+        Some(format!("this operator saw no result of its last {} runs: {}", lost.len(), lost[0].reason.as_deref()?))
     }
 }
 

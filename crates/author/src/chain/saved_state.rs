@@ -5,6 +5,7 @@ use anyhow::{Context, bail, ensure};
 use ditto_chain::bindings::registry::WorkflowRegistry::stateOfCall;
 use ditto_chain::{Rpc, RpcError};
 use ditto_sandbox_api::outcome::Outcome;
+use ditto_system::Untrusted;
 use ditto_workflow::state::{MAX_STATE, Store};
 use serde::Serialize;
 use serde_json::{Map, Value};
@@ -97,7 +98,7 @@ pub(crate) fn parse(flag: &str) -> anyhow::Result<Bytes> {
 
 /// A state for display. Its account can store any bytes, which must not control a terminal.
 pub(crate) fn text(state: &[u8]) -> Option<String> {
-    (!state.is_empty()).then(|| String::from_utf8_lossy(state).replace(char::is_control, "\u{fffd}"))
+    (!state.is_empty()).then(|| Untrusted(String::from_utf8_lossy(state)).to_string())
 }
 
 #[cfg(test)]

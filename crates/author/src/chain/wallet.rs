@@ -3,6 +3,7 @@
 use alloy::primitives::{Address, B256, Bytes, U256, address};
 use ditto_chain::{Rpc, RpcError, at};
 use ditto_evaluator::{Code, Diagnostic, Join};
+use ditto_system::Untrusted;
 
 use crate::chain::owners::optional;
 use crate::model::manifest::KeyError;
@@ -68,7 +69,7 @@ impl Wallet {
             rpc.call(account, &entrypointCall {}, block),
             rpc.call(account, &getThresholdCall {}, block),
         );
-        let id: String = optional(id)?.unwrap_or_default().chars().filter(|c| !c.is_control()).take(64).collect();
+        let id = Untrusted(optional(id)?.unwrap_or_default()).shortened(64);
         let code = code?;
         let is_safe = id.is_empty() && optional(threshold)?.is_some();
         Ok(Self {

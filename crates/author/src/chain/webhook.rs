@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use ditto_system::Untrusted;
 use http::StatusCode;
 use serde_json::{Value, json};
 
@@ -43,9 +44,12 @@ impl Webhook {
     }
 
     async fn post(&self, text: &str, mut fields: Value) -> Result<(), Undelivered> {
-        let text = json!(shortened(text));
-        fields["text"] = text.clone();
-        fields["content"] = text;
+        // Parts of the text are a contract's or a script's words. Slack reads `text`, and Discord reads `content`.
+        let text = Untrusted(text);
+        fields["text"] = json!(shortened(&text.slack()));
+        fields["mrkdwn"] = json!(false);
+        fields["content"] = json!(shortened(&text.discord()));
+        fields["allowed_mentions"] = json!({ "parse": [] });
         // Most services have a password in the path.
         let shown = self.0.origin();
         let answer = self.0.send(Some(fields.to_string())).await;

@@ -7,6 +7,7 @@ use anyhow::{Context, bail};
 use clap::Args;
 use ditto_core::address::parse_address;
 use ditto_core::terminal::{BOLD, DIM, WARNING};
+use ditto_system::Untrusted;
 use ditto_workflow::policy;
 use serde_json::json;
 
@@ -119,10 +120,8 @@ pub(crate) async fn run(options: &CuratedOptions) -> anyhow::Result<()> {
     for call in calls.iter().flatten() {
         println!("  {}", crate::trial::report::in_words(call));
     }
-    // The text is untrusted.
-    let script: String = script.chars().filter(|c| !c.is_control() || *c == '\n' || *c == '\t').collect();
     for line in script.lines() {
-        println!("{line}");
+        println!("{}", Untrusted(line).lines());
     }
     Ok(())
 }

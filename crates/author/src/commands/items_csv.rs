@@ -17,6 +17,7 @@ use std::path::Path;
 
 use alloy::primitives::{Address, B256, U256};
 use anyhow::{Context, bail, ensure};
+use ditto_system::Untrusted;
 
 use crate::chain::block;
 use crate::chain::items::{Item, Ledger, Operation, Outcome, Run, Stage, receipts};
@@ -268,9 +269,9 @@ async fn encode(network: &Network, rows: Vec<Row>) -> anyhow::Result<Vec<u8>> {
         }
         let cells: [Option<String>; COLUMNS.len()] = [
             due.map(timestamp),
-            Some(as_text(key)),
+            Some(Untrusted(key).csv()),
             Some(outcome.to_owned()),
-            Some(as_text(reason)),
+            Some(Untrusted(reason).csv()),
             booking.map(|booking| booking.transaction.to_string()),
             payment.map(|payment| decimal(payment.amount, decimals[&payment.token])),
             payment.map(|payment| payment.token.map_or_else(|| "ether".to_owned(), |token| token.to_string())),
@@ -282,12 +283,6 @@ async fn encode(network: &Network, rows: Vec<Row>) -> anyhow::Result<Vec<u8>> {
         file.write_record(cells.map(Option::unwrap_or_default))?;
     }
     Ok(file.into_inner()?)
-}
-
-/// Keeps a spreadsheet from evaluating a key as a formula.
-fn as_text(cell: String) -> String {
-    let is_formula = cell.trim_start().starts_with(['=', '+', '-', '@']) || cell.starts_with(['\t', '\r']);
-    if is_formula { format!("'{cell}") } else { cell }
 }
 
 #[cfg(test)]
@@ -303,13 +298,5 @@ mod tests {
         assert_eq!(keys(&run), ["a", "b"]);
         run.finished = true;
         assert!(keys(&run).is_empty());
-    }
-
-    #[test]
-    fn a_key_is_never_a_formula() {
-        for key in ["=1+1", "+1", "-1", "@A1", " =1", "\t1"] {
-            assert_eq!(as_text(key.to_owned()), format!("'{key}"));
-        }
-        assert_eq!(as_text("invoice-7".to_owned()), "invoice-7");
     }
 }

@@ -7,6 +7,7 @@ use alloy::primitives::U256;
 use clap::Args;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_evaluator::{Code, Diagnostic};
+use ditto_system::Untrusted;
 
 use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
@@ -31,7 +32,7 @@ use crate::model::state::State;
 use crate::model::units::date;
 use crate::model::{describe, session};
 use crate::system::{PROGRAM, println};
-use crate::trial::assessment::Verdict;
+use crate::trial::assessment::{Verdict, is_untried};
 use crate::trial::log_notes;
 use crate::trial::losses::{self, Losses, retry_advice};
 use crate::trial::status::{FullStatus, Status};
@@ -101,30 +102,15 @@ pub(crate) async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
     let id = options.id.id(&network).await?;
     let nearby = Nearby::of(&options.network);
     let nodes = (!options.no_run).then_some(&options.rpc);
-    let runs = async {
-        match &options.operator {
-            Some(url) => operator::report(url, id).await.map(Some),
-            None => Ok(None),
-        }
+    let report = match &options.operator {
+        Some(url) => operator::report(url, id).await?,
+        None => operator::Report::default(),
     };
     let searched_runs = if options.csv.is_some() { items_csv::RUNS } else { losses::RUNS };
-    let reading = FullStatus::read(&network, id, options.last.into(), &nearby, nodes, Some(searched_runs));
-    let (full, runs) = futures::join!(reading, runs);
-    let mut full = full?;
+    let mut full = FullStatus::read(&network, id, options.last.into(), &nearby, nodes, searched_runs, report).await?;
     if let Some(path) = &options.csv {
         let incomplete = items_csv::write(path, &network, &full.losses, &full.decoder).await?;
         full.add_warnings(Code::EndpointIncomplete.warnings(incomplete));
-    }
-    if let Some(mut report) = runs? {
-        report
-            .explain(
-                &network,
-                id,
-                SessionId { account: full.status.account, session_key: full.status.session_key },
-                &full.decoder,
-            )
-            .await;
-        full.add_report(report);
     }
     let warnings = warnings(&network, &full).await;
     full.add_warnings(warnings);
@@ -303,7 +289,7 @@ fn show_losses(network: &Network, status: &Status, losses: &Losses) {
         entry("progress", &progress.in_words());
     }
     for (index, item) in losses.skipped.iter().rev().take(NAMED).enumerate() {
-        let text = format!("{:?}, due at {}: {}", item.key, date(item.due), item.reason).replace(char::is_control, " ");
+        let text = format!("{:?}, due at {}: {}", item.key, date(item.due), Untrusted(&item.reason));
         entry(if index == 0 { "skipped" } else { "" }, &format!("{WARNING}{text}{WARNING:#}"));
     }
     if losses.skipped.len() > NAMED {
@@ -393,9 +379,7 @@ fn show_findings(network: &Network, full: &FullStatus) {
     for (index, run) in status.runs.iter().enumerate() {
         let reason = run.reason.as_deref().map_or_else(String::new, |reason| format!(": {reason}"));
         let text = format!("{} {}{reason}", date(run.at), run.state.replace('_', " "));
-        // Text from the network must not control the terminal.
-        let text: String = text.chars().filter(|c| !c.is_control()).collect();
-        entry(if index == 0 { "operator" } else { "" }, &text);
+        entry(if index == 0 { "operator" } else { "" }, &Untrusted(text).to_string());
     }
     for warning in tried.into_iter().flat_map(|attempt| &attempt.warnings).chain(&status.warnings) {
         entry("warning", &format!("{WARNING}{warning}{WARNING:#}"));
@@ -457,8 +441,8 @@ fn while_waiting(full: &FullStatus) -> Option<String> {
         _ if full.losses.is_incomplete => (WARNING, "no problem was found, but a part of its history is unknown"),
         _ if let Some(closed) = closed => (GOOD, closed.message.as_str()),
         Some(_) => (GOOD, "nothing prevents it from running"),
-        None if full.diagnostics.iter().any(|found| found.code == Code::ScriptNotRun) => {
-            (GOOD, "according to the chain, nothing prevents it from running; its script was not run")
+        None if is_untried(&full.diagnostics) => {
+            (DIM, "according to the chain, nothing prevents it from running; its script was not run")
         }
         None => (GOOD, "according to the chain, nothing prevents it from running"),
     };

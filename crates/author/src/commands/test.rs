@@ -2,11 +2,11 @@
 
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_evaluator::Severity;
+use ditto_system::Untrusted;
 
 use crate::anvil::execution::{self, Outcome, Report, TestOptions};
 use crate::model::units::{counted, date};
 use crate::system::println;
-use crate::trial::dry_run::plain;
 use crate::trial::{log_notes, report};
 
 /// The width of a line's label.
@@ -31,9 +31,10 @@ fn show(report: &Report) {
         Outcome::Refused => "is refused".to_owned(),
         Outcome::Reverted => "reverted".to_owned(),
     };
-    println!("{BOLD}{} {verdict}{BOLD:#} at {}", plain(&report.name), date(report.time));
-    let line =
-        |style, label: &str, text: &str| println!("  {style}{label:9}{style:#}{}", hanging(&plain(text), INDENT));
+    println!("{BOLD}{} {verdict}{BOLD:#} at {}", Untrusted(&report.name).lines(), date(report.time));
+    let line = |style, label: &str, text: &str| {
+        println!("  {style}{label:9}{style:#}{}", hanging(&Untrusted(&text).lines(), INDENT))
+    };
     if report.published {
         line(DIM, "setup", &format!("published as workflow {} of account {}", report.workflow, report.account));
     }

@@ -2,6 +2,7 @@
 
 use alloy::primitives::{I256, U256};
 use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_system::Untrusted;
 use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{Comparison, Condition, PublishedTrigger, Reading, Trigger};
 use serde_json::Value;
@@ -244,16 +245,10 @@ fn list(value: Option<&Value>) -> String {
 
 fn text(value: Option<&Value>) -> String {
     match value {
-        Some(Value::String(text)) => truncate(text),
-        Some(value) => truncate(&value.to_string()),
+        Some(Value::String(text)) => Untrusted(text).shortened(SHOWN),
+        Some(value) => Untrusted(value).shortened(SHOWN),
         None => "?".to_owned(),
     }
-}
-
-/// One line of a text, shortened if it is long.
-fn truncate(text: &str) -> String {
-    let line: String = text.chars().map(|c| if c.is_control() { ' ' } else { c }).take(SHOWN).collect();
-    if text.chars().count() > SHOWN { format!("{line}…") } else { line }
 }
 
 #[cfg(test)]

@@ -11,18 +11,17 @@ use ditto_chain::RpcError;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::limitsOfCall;
 use ditto_evaluator::{Built, Code, Join, Severity, rendered};
-use ditto_protocol::clock::Slot;
 use ditto_sandbox_api::outcome::Outcome;
+use ditto_system::Untrusted;
 use ditto_workflow::curated::Follow;
 use ditto_workflow::registry::options::for_script;
 use ditto_workflow::registry::triggers::{KIND_LIMIT, PublishedTrigger, Trigger};
 use futures::future::BoxFuture;
 use serde_json::json;
 
-use crate::chain::block::Block;
 use crate::chain::feeds::FeedFlags;
 use crate::chain::network::Network;
-use crate::chain::nodes::{self, At, RpcFlag};
+use crate::chain::nodes::{self, At};
 use crate::chain::permissions::{Permissions, Refusal};
 use crate::chain::published::{self, Found};
 use crate::chain::session_id::SessionId;
@@ -34,7 +33,7 @@ use crate::model::project::Project;
 use crate::model::restored::{policy, text_or_calls};
 use crate::trial::ScriptRunner;
 use crate::trial::assessment::{Attempted, ScriptRun};
-use crate::trial::dry_run::{DryRun, plain};
+use crate::trial::dry_run::DryRun;
 use crate::trial::evaluation::Subject;
 use crate::trial::notes::Notes;
 use crate::trial::report::RunReport;
@@ -44,43 +43,15 @@ use crate::trial::simulation::{Published, RunOptions, simulate_with};
 /// may still remove the cause.
 const STOPS_RUN: [Code; 5] = [Code::NoGasFunds, Code::LacksFunds, Code::RunLimit, Code::Reverts, Code::TooLarge];
 
-/// Runs the workflow as of now, or as of a slot of the last minutes.
-///
-/// # Errors
-/// When no run was possible: no endpoint of a chain answers, or the published policy is invalid.
-pub(crate) async fn attempt(
-    network: &Network,
-    found: &Found,
-    code: &[u8],
-    nodes: &[RpcFlag],
-    slot: Option<Slot>,
-) -> anyhow::Result<Attempt> {
-    Ok(dry_run(ScriptRun { network, nodes, found, code, slot, owed: None }).await?.attempt)
-}
-
-/// Dry-runs the curator's version that is in force at a later time, so that the owner can preview it.
-pub(crate) async fn preview_version(
-    network: &Network,
-    found: &Found,
-    time: u64,
-    nodes: &[RpcFlag],
-) -> anyhow::Result<Attempt> {
-    let network = &Network { block: Block { timestamp: time, ..network.block }, ..network.clone() };
-    let policy = match &found.session {
-        Some(session) => published::policy_of(network, session.policyHash).await?,
-        None => None,
-    };
-    let found = Found { policy, ..found.clone() };
-    let code = published::code(network, &found).await?;
-    attempt(network, &found, &code, nodes, None).await
-}
-
 /// [`dry_run`] with the signature that assessments need.
 pub(crate) fn for_assessment(run: ScriptRun<'_>) -> BoxFuture<'_, anyhow::Result<Attempted>> {
     Box::pin(dry_run(run))
 }
 
-/// As [`attempt`], with the events and items of a due run.
+/// Runs the workflow as of now, or as of a slot of the last minutes, with the events and items of a due run.
+///
+/// # Errors
+/// When no run was possible: no endpoint of a chain answers, or the published policy is invalid.
 pub(super) async fn dry_run(run: ScriptRun<'_>) -> anyhow::Result<Attempted> {
     let ScriptRun { network, found, code, .. } = run;
     let is_follower = keccak256(code) != found.workflow.codeHash;
@@ -119,7 +90,11 @@ pub(super) async fn dry_run_with_policy(
     if report.outcome == Outcome::ReadFailed.kind()
         && let Some(failed) = &report.problem
     {
-        problems = vec![Code::NotTried.error(plain(&failed.message)).remedy(Join::Sentence, plain(&failed.advice))];
+        problems = vec![
+            Code::NotTried
+                .error(Untrusted(&failed.message).lines())
+                .remedy(Join::Sentence, Untrusted(&failed.advice).lines()),
+        ];
         is_incomplete = true;
     }
     // The assessment reports these once for the workflow.
@@ -163,7 +138,7 @@ pub(super) async fn dry_run_with_policy(
         // A feed's current value may be handled already.
         tells: (conclusive || is_owed) && found.options().feed_triggers.is_empty(),
         warnings: rendered(&warnings),
-        watching: report.watching.iter().map(|line| plain(line)).collect(),
+        watching: report.watching.iter().map(|line| Untrusted(&line).lines()).collect(),
         has_broken_condition: report.triggers.iter().any(|trigger| trigger.is_broken),
     };
     let run_wei = report.cost.map(|cost| cost.run_wei);

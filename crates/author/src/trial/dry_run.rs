@@ -1,6 +1,7 @@
 //! A dry run's report, with its diagnostics.
 
 use ditto_evaluator::{Built, Code, Diagnostic, Item, Join};
+use ditto_system::Untrusted;
 
 use crate::chain::run_gas::RunGas;
 use crate::model::manifest::Refuser;
@@ -40,7 +41,7 @@ impl DryRun {
     pub(crate) fn problems(&self) -> Vec<Diagnostic> {
         let mut problems = Vec::new();
         if let Some(problem) = &self.report.problem {
-            let message = plain(&problem.message);
+            let message = Untrusted(&problem.message).lines();
             problems.push(match problem.line {
                 Some(line) => {
                     Code::ScriptFails.error(format!("a run fails in line {line}: {message}")).with("line", line)
@@ -50,7 +51,8 @@ impl DryRun {
         }
         let breach = self.report.policy.as_ref().and_then(|verdict| verdict.breach.as_deref());
         if let Some(breach) = breach {
-            let refused = self.refusal.error(format!("the policy refuses a run's calls: {}", plain(breach)));
+            let refused =
+                self.refusal.error(format!("the policy refuses a run's calls: {}", Untrusted(&breach).lines()));
             let remedy = "Correct [policy] in the manifest, and publish";
             problems.push(match self.refuser {
                 None => refused.remedy(Join::Line, remedy),
@@ -60,7 +62,7 @@ impl DryRun {
         }
         if let Some(trial) = self.report.trial.as_ref().filter(|trial| trial.works == Some(false)) {
             let code = if breach.is_some() { Code::Reverts } else { self.refusal };
-            problems.push(code.error(plain(&trial.explanation)));
+            problems.push(code.error(Untrusted(&trial.explanation).lines()));
         }
         problems
     }
@@ -70,20 +72,5 @@ impl DryRun {
         let broken =
             self.report.triggers.iter().filter(|trigger| trigger.is_broken).map(|trigger| trigger.as_warning());
         self.problems().into_iter().chain(self.warnings.iter().cloned()).chain(broken).collect()
-    }
-}
-
-/// Removes control characters except line breaks: the workflow is untrusted, and its errors are printed to a terminal.
-pub(crate) fn plain(text: &str) -> String {
-    text.chars().map(|c| if c.is_control() && c != '\n' { '\u{fffd}' } else { c }).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_error_s_text_does_not_control_the_terminal() {
-        assert_eq!(plain("no \u{1b}[2Jprice\nso"), "no \u{fffd}[2Jprice\nso");
     }
 }

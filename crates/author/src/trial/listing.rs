@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use alloy::primitives::{Address, B256};
 use ditto_evaluator::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
+use ditto_workflow::history::recent::Recent;
 use ditto_workflow::registry::REVERTS;
 use futures::{StreamExt, stream};
 use serde::Serialize;
@@ -15,7 +16,9 @@ use crate::chain::index::published;
 use crate::chain::inspect::{self, WorkflowStatus};
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
+use crate::chain::operator::Report;
 use crate::chain::published::{Found, times};
+use crate::chain::session_id::SessionId;
 use crate::model::describe;
 use crate::model::due_dates::DueDates;
 use crate::model::session::ENDS_SOON;
@@ -78,13 +81,14 @@ pub(crate) struct Entry {
 }
 
 /// What a listing includes besides the assessment.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum View {
+#[derive(Clone, Copy)]
+pub(crate) enum View<'a> {
     Plain,
     /// Also dry-runs the active workflows.
     DryRun,
-    /// Also describes ended workflows whose last run was within a day.
-    Page,
+    /// Also describes ended workflows whose last run was within a day. An operator's runs replace the dry run, which
+    /// visitors must not be able to start.
+    Page(&'a Recent),
 }
 
 impl Entry {
@@ -128,7 +132,7 @@ pub(crate) async fn entries(
     network: &Network,
     account: Address,
     nearby: &Nearby,
-    view: View,
+    view: View<'_>,
 ) -> anyhow::Result<Vec<Entry>> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let _cache = Cache::open(network);
@@ -136,20 +140,27 @@ pub(crate) async fn entries(
     let statuses = inspect::all(network, account, published, REVERTS, &nearby.known).await?;
     let left_open = left_open(statuses.iter().map(|one| (&one.found, one.state)), block.timestamp);
     let checks = Vec::from_iter(statuses.into_iter().map(|status| entry(network, status, nearby, view, &left_open)));
-    Ok(stream::iter(checks).buffered(if view == View::DryRun { 1 } else { CONCURRENCY }).collect().await)
+    Ok(stream::iter(checks).buffered(if matches!(view, View::DryRun) { 1 } else { CONCURRENCY }).collect().await)
 }
 
 async fn entry(
     network: &Network,
     mut status: WorkflowStatus,
     nearby: &Nearby,
-    view: View,
+    view: View<'_>,
     left_open: &BTreeSet<WorkflowId>,
 ) -> Entry {
-    let runs_script = view == View::DryRun;
+    let runs_script = matches!(view, View::DryRun);
     let script = runs_script.then_some(attempt::for_assessment as RunScript);
-    let assessment =
-        assess(&Scope { script, ..Scope::new(network, &nearby.known) }, &status, &mut Memory::default()).await;
+    let mut report = Report::default();
+    if let View::Page(recent) = view {
+        report.runs = recent.of(status.found.id);
+    }
+    if !report.problems().is_empty() {
+        report.explain(network, status.found.id, SessionId::from(&status.found.workflow), &nearby.known).await;
+    }
+    let scope = Scope { script, reported: &report.problems(), ..Scope::new(network, &nearby.known) };
+    let assessment = assess(&scope, &status, &mut Memory::default()).await;
     assessment.add_all_to(&mut status);
     let capped = status.headroom(network).and_then(|headroom| headroom.transaction_cap());
     status.diagnostics.extend(capped.filter(is_above_transaction_cap));
@@ -162,7 +173,7 @@ async fn entry(
     }
     let mut summary = assessment.summary;
     let ran_lately = status.latest().is_some_and(|last| network.block.timestamp < last.due + SHOWN_AFTER_END);
-    if view == View::Page && ran_lately && matches!(status.state, State::Done | State::Expired) {
+    if matches!(view, View::Page(_)) && ran_lately && matches!(status.state, State::Done | State::Expired) {
         summary = Some(Summary::read(network, &status, &nearby.known).await);
     }
     let session_left_open = left_open.contains(&status.found.id);

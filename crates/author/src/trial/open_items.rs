@@ -12,6 +12,7 @@ use ditto_evaluator::{Item, Owed, Progress, Unknown, walk_run};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox_api::Event;
+use ditto_system::Untrusted;
 use ditto_workflow::registry::declared_calls;
 use futures::future::{Either, select};
 
@@ -27,7 +28,6 @@ use crate::model::units::{counted, date};
 use crate::system;
 use crate::trial::assessment::{Attempted, ScriptRun};
 use crate::trial::attempt;
-use crate::trial::dry_run::plain;
 
 /// Most keys in a message.
 const MAX_NAMED: usize = 10;
@@ -55,7 +55,7 @@ pub(crate) struct OpenItems {
 pub(crate) enum Unnamed {
     #[error("The items cannot be named, because the script could not return that list again")]
     NotReturned,
-    #[error("The items cannot be named, because the search for them failed ({})", plain(&brief_cause(.0)))]
+    #[error("The items cannot be named, because the search for them failed ({})", Untrusted(&brief_cause(.0)).lines())]
     Failed(#[from] anyhow::Error),
 }
 
@@ -178,7 +178,7 @@ impl Notice {
         };
         let OpenRuns { runs, failure } = match read {
             Either::Left((Ok(open), _)) => open,
-            Either::Left((Err(error), _)) => return unknown(plain(&with_causes(&error))),
+            Either::Left((Err(error), _)) => return unknown(Untrusted(&with_causes(&error)).lines()),
             Either::Right(_) => return unknown(format!("the search took longer than {} seconds", PATIENCE.as_secs())),
         };
         let describe = |run: &Run| {

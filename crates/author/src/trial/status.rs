@@ -25,6 +25,7 @@ use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published::{self, Found, is_failing};
 use crate::chain::read_error::ReadError;
+use crate::chain::session_id::SessionId;
 use crate::chain::sponsor::Sponsor;
 use crate::chain::{operator, outdated, saved_state};
 use crate::model::amount::Amount;
@@ -36,13 +37,15 @@ use crate::model::session::Opening;
 use crate::model::state::State;
 use crate::model::units::{digits, maybe_digits};
 use crate::trial::assessment::{Assessment, Attempted, Memory, RunScript, Scope, ScriptRun, Verdict, assess};
-use crate::trial::attempt;
 use crate::trial::losses::{Losses, Search};
 use crate::trial::overdue::Overdue;
 use crate::trial::summary::{REPEATED, Summary};
+use crate::trial::{attempt, followers};
 
 /// Maximum number of announced versions that are tried, the next one first: each takes a second or two.
 const MAX_PREVIEWS: usize = 3;
+/// The findings of the assessment that the field `warnings` repeats.
+const SHOWN_AS_WARNINGS: [Code; 3] = [Code::OldState, Code::WaitNotChosen, Code::Unconfirmed];
 
 /// A workflow's state in the report.
 #[derive(Debug, Serialize)]
@@ -164,14 +167,15 @@ pub(crate) struct FullStatus {
 
 impl FullStatus {
     /// Reads a workflow. If endpoints besides the network's own are given, it also makes a dry run.
-    /// Skipped and expired work is searched in the last `searched_runs` runs.
+    /// Skipped and expired work is searched in the last `searched_runs` runs. An `operator`'s report may be empty.
     pub(crate) async fn read(
         network: &Network,
         id: WorkflowId,
         last: usize,
         nearby: &Nearby,
         nodes: Option<&Vec<RpcFlag>>,
-        searched_runs: Option<usize>,
+        searched_runs: usize,
+        mut operator: operator::Report,
     ) -> anyhow::Result<Self> {
         let _cache = Cache::open(network);
         let found = published::find(network, id).await?;
@@ -190,7 +194,10 @@ impl FullStatus {
         };
         status.add_hindrances(saved.as_ref().err().map(|error| Code::SavedState.error(error.to_string())));
         let script = nodes.map(|_| attempt::for_assessment as RunScript);
-        let scope = Scope { nodes: nodes.map_or(&[], Vec::as_slice), script, ..Scope::new(network, &decoder) };
+        operator.explain(network, id, SessionId::from(&status.found.workflow), &decoder).await;
+        let reported = &operator.problems();
+        let scope =
+            Scope { nodes: nodes.map_or(&[], Vec::as_slice), script, reported, ..Scope::new(network, &decoder) };
         let mut assessment = assess(&scope, &status, &mut Memory::default()).await;
         assessment.add_to(&mut status);
         // A workflow that has ended may have given up items too.
@@ -205,29 +212,21 @@ impl FullStatus {
             (None, Some(_), Err(error)) => Some(Err(anyhow::anyhow!("{error:#}"))),
             (None, None, _) => None,
         };
-        let Assessment { mut verdict, overdue: missed, failed_read, summary, budgets_renew, .. } = assessment;
-        let search = |runs| Search { runs, nodes: nodes_for_losses, names_items: true, is_overdue: missed.is_some() };
-        let mut losses = match searched_runs {
-            Some(runs) => Losses::read(network, &status, &decoder, search(runs)).await,
-            None => Losses::default(),
-        };
+        let Assessment { verdict, overdue: missed, failed_read, summary, feeds, budgets_renew, .. } = assessment;
+        let search =
+            Search { runs: searched_runs, nodes: nodes_for_losses, names_items: true, is_overdue: missed.is_some() };
+        let mut losses = Losses::read(network, &status, &decoder, search).await;
         if let (Some(progress), Some(Ok(tried))) = (&mut losses.progress, &tried)
             && tried.has_begun
         {
             progress.item_keys = tried.keys();
         }
-        let (feeds, mut warnings) = check_outside_data(network, &status).await;
-        status.add_hindrances(feeds.iter().filter_map(FeedStatus::problem));
+        let mut warnings = check_outside_data(network, &status).await;
         status.diagnostics.extend(warnings.iter().cloned());
-        let is_shown =
-            |found: &&Diagnostic| matches!(found.code, Code::OldState | Code::WaitNotChosen | Code::Unconfirmed);
-        warnings.extend(status.diagnostics.iter().filter(is_shown).cloned());
-        verdict.include(&status.diagnostics);
+        warnings.extend(status.diagnostics.iter().filter(|found| SHOWN_AS_WARNINGS.contains(&found.code)).cloned());
         let script_summary = summary.as_ref().filter(|summary| !summary.is_certain);
         warnings.extend(Code::LacksFunds.warnings(script_summary.and_then(|summary| summary.shortfall.clone())));
-        let space = BlockSpace::read(&network.rpc, (network.block.number, network.block.hash).into()).await;
-        // Congestion only explains delays, so the report is complete without it.
-        let congestion = space.ok().and_then(|space| space.congestion());
+        let congestion = read_congestion(network).await;
         let is_spent_today = matches!(&tried, Some(Ok(tried)) if tried.renews && !tried.attempt.tells);
         let budget_renews = is_spent_today && budgets_renew;
         let attempt = tried.map(|tried| tried.map(|tried| add_attempt(&mut status, tried, budget_renews)));
@@ -255,6 +254,8 @@ impl FullStatus {
             follows,
             missed: missed.map(|missed| missed.after_name().to_string()),
             congestion,
+            runs: operator.runs,
+            failing_checks: operator.failing_checks,
             warnings: rendered(&warnings),
             ..assemble(network, status, &decoder, nearby, attempt)
         };
@@ -277,26 +278,9 @@ impl FullStatus {
         })
     }
 
-    pub(crate) fn add_hindrances(&mut self, problems: impl IntoIterator<Item = Diagnostic>) {
-        if self.status.state != State::Active {
-            return;
-        }
-        for problem in problems {
-            self.verdict.include([&problem]);
-            self.status.hindrances.push(problem.to_string());
-            self.diagnostics.push(problem);
-        }
-    }
-
     pub(crate) fn add_warnings(&mut self, warnings: Vec<Diagnostic>) {
         self.status.warnings.extend(rendered(&warnings));
         self.diagnostics.extend(warnings);
-    }
-
-    pub(crate) fn add_report(&mut self, report: operator::Report) {
-        self.add_hindrances(report.problems());
-        self.status.runs = report.runs;
-        self.status.failing_checks = report.failing_checks;
     }
 
     pub(crate) fn is_failing(&self) -> bool {
@@ -307,7 +291,7 @@ impl FullStatus {
 /// Dry-runs the curator's next announced versions.
 async fn preview_versions(network: &Network, found: &Found, follows: &mut Following, nodes: &[RpcFlag]) {
     for next in follows.announced.iter_mut().take(MAX_PREVIEWS) {
-        match attempt::preview_version(network, found, next.from, nodes).await {
+        match followers::preview(network, found, next.from, nodes).await {
             Ok(attempt) => next.attempt = Some(attempt),
             Err(error) => next.not_tried = Some(format!("{error:#}")),
         }
@@ -358,13 +342,12 @@ fn add_attempt(status: &mut WorkflowStatus, tried: Attempted, renews: bool) -> A
     attempt
 }
 
-/// The states of its feeds, and warnings about outside data that has changed.
-async fn check_outside_data(network: &Network, status: &WorkflowStatus) -> (Vec<FeedStatus>, Vec<Diagnostic>) {
+/// Warnings about outside data that has changed.
+async fn check_outside_data(network: &Network, status: &WorkflowStatus) -> Vec<Diagnostic> {
     if status.state.is_over() {
-        return Default::default();
+        return Vec::new();
     }
     let found = &status.found;
-    let feeds = FeedStatus::read_all(&found.for_operators(), network.rpc.chain(), network.operator.as_deref()).await;
     let outdated = outdated::warnings(
         &network.rpc,
         network.block.hash,
@@ -373,7 +356,13 @@ async fn check_outside_data(network: &Network, status: &WorkflowStatus) -> (Vec<
         &found.options(),
     )
     .await;
-    (feeds, Code::Outdated.warnings(outdated))
+    Code::Outdated.warnings(outdated)
+}
+
+/// Congestion only explains delays, so the report is complete without it.
+async fn read_congestion(network: &Network) -> Option<String> {
+    let block = (network.block.number, network.block.hash).into();
+    BlockSpace::read(&network.rpc, block).await.ok()?.congestion()
 }
 
 /// Describes the workflow's own priority fee.

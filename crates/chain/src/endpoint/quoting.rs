@@ -1,6 +1,7 @@
 //! Quotes an endpoint's error text without credentials. Some providers repeat the request's URL or key in their errors.
 
 use alloy::transports::http::reqwest::Url;
+use ditto_system::Untrusted;
 
 /// Most characters of a quote.
 const LONGEST: usize = 200;
@@ -36,8 +37,7 @@ pub(super) fn without_credentials(text: &str, url: &Url) -> String {
 
 /// One short line, without credentials or control characters.
 pub(super) fn quote(text: &str, url: &Url) -> String {
-    let printable = |letter: char| if letter.is_control() { ' ' } else { letter };
-    without_credentials(text, url).trim().chars().map(printable).take(LONGEST).collect()
+    Untrusted(without_credentials(text, url).trim()).shortened(LONGEST)
 }
 
 #[cfg(test)]
@@ -53,7 +53,7 @@ mod tests {
             ("https://a/v2/k3y", "Cannot POST /v2/k3y", "Cannot POST …"),
             ("https://a/?key=first1234%2Bsecond567", "bad key first1234+second567", "bad key …+…"),
             ("https://me:pw@a", "refused me:pw with Basic bWU6cHc=", "refused … with"),
-            ("http://a", "one\u{1b}[2J\ntwo", "one [2J two"),
+            ("http://a", "one\u{1b}[2J\ntwo", "one\u{fffd}[2J two"),
         ] {
             assert_eq!(quote(text, &url.parse().unwrap()), quoted);
         }

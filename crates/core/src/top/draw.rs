@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Instant;
 
 use anstyle::{AnsiColor, Style};
+use ditto_system::Untrusted;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 use textwrap::core::display_width as columns;
@@ -71,25 +72,28 @@ pub fn frame(now: &Sample, before: Option<&Sample>, trouble: &str, width: usize)
     let status = &now.status;
     let mut lines = vec![title(status)];
     if !trouble.is_empty() {
-        lines.push(format!("{BAD}{}{BAD:#}", sanitize(trouble)));
+        lines.push(format!("{BAD}{}{BAD:#}", Untrusted(trouble)));
     }
     lines.extend(node_state(status));
     for (what, checks) in [("not ready", &status.checks), ("not standing by", &status.standby)] {
         // These checks wait for others, which have the reason.
         let is_starting = |check: &CheckStatus| check.reason.as_deref() == Some("starting");
-        let starting: Vec<String> =
-            checks.iter().filter(|(_, check)| is_starting(check)).map(|(name, _)| sanitize(name)).collect();
+        let starting: Vec<String> = checks
+            .iter()
+            .filter(|(_, check)| is_starting(check))
+            .map(|(name, _)| Untrusted(name).to_string())
+            .collect();
         if !starting.is_empty() {
             lines.push(format!("{DIM}starting{DIM:#}  {}", starting.join(", ")));
         }
         for (name, check) in checks.iter().filter(|(_, check)| !check.ready && !is_starting(check)) {
             let reason = check.reason.as_deref().unwrap_or("no reason given");
             let since = format_duration(check.since_seconds);
-            lines.push(format!("{WARNING}{what}{WARNING:#}  {}: {} (for {since})", sanitize(name), sanitize(reason)));
+            lines.push(format!("{WARNING}{what}{WARNING:#}  {}: {} (for {since})", Untrusted(name), Untrusted(reason)));
         }
         for (name, check) in checks.iter().filter(|(_, check)| check.ready) {
             if let Some(reason) = &check.reason {
-                lines.push(format!("{WARNING}warning{WARNING:#}  {}: {}", sanitize(name), sanitize(reason)));
+                lines.push(format!("{WARNING}warning{WARNING:#}  {}: {}", Untrusted(name), Untrusted(reason)));
             }
         }
     }
@@ -103,9 +107,9 @@ fn title(status: &Status) -> String {
     let ready = if status.ready { format!("{GOOD}ready{GOOD:#}") } else { format!("{BAD}not ready{BAD:#}") };
     format!(
         "{BOLD}{} {}{BOLD:#}  network {}  chain {}  up {}  {ready}",
-        sanitize(&status.binary),
-        sanitize(&status.version),
-        sanitize(&status.network),
+        Untrusted(&status.binary),
+        Untrusted(&status.version),
+        Untrusted(&status.network),
         status.target_chain,
         format_duration(status.uptime_seconds)
     )
@@ -121,7 +125,7 @@ fn node_state(status: &Status) -> Vec<String> {
     };
     if let Some(role) = &status.role {
         let rank = role.rank.map_or_default(|rank| format!(" of rank {rank}"));
-        slot += &format!("   {BOLD}{}{rank}{BOLD:#}", sanitize(&role.name));
+        slot += &format!("   {BOLD}{}{rank}{BOLD:#}", Untrusted(&role.name));
     }
     if let Some(turn) = &status.next_turn {
         slot += &format!("   next turn: slot {}, in {}", turn.slot, format_duration(turn.in_seconds));
@@ -130,11 +134,11 @@ fn node_state(status: &Status) -> Vec<String> {
     let has_peers = status.slot_seconds > 0;
     let mut lines = if has_peers { vec![slot] } else { Vec::new() };
     if let Some(set) = &status.operator_set {
-        let mut line = format!("operator set {}: {} members, power {}", set.id, set.members, sanitize(&set.power));
+        let mut line = format!("operator set {}: {} members, power {}", set.id, set.members, Untrusted(&set.power));
         if let Some(own) = &set.own_power {
             let share = own.parse::<f64>().unwrap_or(0.0) / set.power.parse::<f64>().unwrap_or(0.0).max(1.0) * 100.0;
             let style = if own == "0" { BAD } else { Style::new() };
-            line += &format!(", of which ours {style}{} ({share:.1} %){style:#}", sanitize(own));
+            line += &format!(", of which ours {style}{} ({share:.1} %){style:#}", Untrusted(own));
         }
         lines.push(line);
     }
@@ -161,7 +165,7 @@ fn node_state(status: &Status) -> Vec<String> {
         lines.push(format!(
             "balance: {} ether at {}, {} ago",
             ether(&balance.wei),
-            sanitize(&balance.address),
+            Untrusted(&balance.address),
             format_duration(balance.age_seconds)
         ));
     }
@@ -177,7 +181,7 @@ fn workflows(status: &Value) -> Option<String> {
     let WorkflowsStatus { awake, asleep, queued, changes } = WorkflowsStatus::deserialize(status).ok()?;
     let mut line = format!("workflows: {awake} awake, {asleep} asleep, {queued} queued");
     for (chain, source) in changes {
-        line += &format!("   chain {chain}: changes from {}", sanitize(&source).replace('_', " "));
+        line += &format!("   chain {chain}: changes from {}", Untrusted(&source).to_string().replace('_', " "));
     }
     Some(line)
 }
@@ -216,7 +220,7 @@ fn executor(executor: &ExecutorStatus) -> String {
 /// The stake and the voting power derived from it.
 fn stake(stake: &StakeStatus) -> String {
     let power = stake.power.as_deref().unwrap_or("none");
-    let mut line = format!("stake: power {} on L1", sanitize(power));
+    let mut line = format!("stake: power {} on L1", Untrusted(power));
     if let Some(age) = stake.followed_age_seconds {
         line += &format!("   powers are L1's of {} ago", format_duration(age));
     }
@@ -227,14 +231,14 @@ fn stake(stake: &StakeStatus) -> String {
         line += &format!("   {BAD}no quorum in {} rounds{BAD:#}", stake.rounds_without_quorum);
     }
     if let Some(why) = &stake.abstains {
-        line += &format!("   {WARNING}abstains{WARNING:#}: {}", sanitize(why));
+        line += &format!("   {WARNING}abstains{WARNING:#}: {}", Untrusted(why));
     }
     line
 }
 
 pub(super) fn format_action(done: &Done) -> String {
     let slot = done.slot.map_or_default(|slot| format!("slot {slot}, "));
-    format!("{slot}{}, {} ago", sanitize(&done.outcome), format_duration(done.age_seconds))
+    format!("{slot}{}, {} ago", Untrusted(&done.outcome), format_duration(done.age_seconds))
 }
 
 fn chain(chain: &ChainStatus) -> String {
@@ -301,7 +305,7 @@ fn cells(stage: &StageStatus, now: &Sample, before: Option<&Sample>, last: bool)
     } else {
         DIM
     };
-    let name: String = sanitize(&stage.stage).chars().take(STAGE - 3).collect();
+    let name = Untrusted(&stage.stage).shortened(STAGE - 3);
     let arrow = if last { "" } else { "►" };
     [
         pad(&format!("{BOLD}{name}{BOLD:#}"), STAGE - 2) + &pad(arrow, 2),
@@ -341,7 +345,7 @@ fn slots(slots: &Value, width: usize) -> Vec<String> {
         left = room.unwrap_or(left);
         room.is_some()
     });
-    let header: String = names.iter().map(|name| format!("{:>1$}", sanitize(name), columns(name))).collect();
+    let header: String = names.iter().map(|name| format!("{:>1$}", Untrusted(name), columns(name))).collect();
     let mut lines = vec![format!("{DIM}{:<12}{header}{DIM:#}", "slot")];
     for (slot, row) in rows.iter().rev().take(SLOTS) {
         let cells: String = names
@@ -361,7 +365,7 @@ fn cell(value: &Value) -> String {
             list.iter().filter_map(Value::as_u64).max().map_or("-".to_owned(), |most| most.to_string())
         }
         Value::Bool(truth) => if *truth { "yes" } else { "no" }.to_owned(),
-        Value::String(text) => sanitize(text).chars().take(12).collect(),
+        Value::String(text) => Untrusted(text).shortened(12),
         _ => "-".to_owned(),
     }
 }
@@ -379,11 +383,6 @@ pub(super) fn format_duration(seconds: u64) -> String {
         7_200..172_800 => format!("{} h {} min", seconds / 3_600, seconds % 3_600 / 60),
         _ => format!("{} d {} h", seconds / 86_400, seconds % 86_400 / 3_600),
     }
-}
-
-/// Removes terminal control characters from foreign text.
-fn sanitize(text: &str) -> String {
-    text.chars().map(|c| if c.is_control() { '\u{fffd}' } else { c }).collect()
 }
 
 fn pad(text: &str, width: usize) -> String {

@@ -10,10 +10,14 @@ use ditto_chain::{EthCall, LATEST, Request, refusal_of_module};
 use ditto_protocol::operators::signer_bitmap;
 use ditto_protocol::task::Task;
 use ditto_protocol::verdict::Verdict;
+use ditto_system::Untrusted;
 
 use super::gas;
 pub use super::gas::{GAS_CAP, intrinsic as intrinsic_gas};
 use crate::batch::Certified;
+
+/// The longest reason that is shown. Another contract may have written it.
+const MAX_REASON_CHARS: usize = 300;
 
 /// Most bytes of a reason that the hook keeps.
 const HOOK_REASON_BYTES: usize = 256;
@@ -93,7 +97,7 @@ fn words(point: &[u8; 128]) -> [FixedBytes<32>; 4] {
 #[must_use]
 pub fn reason(data: &[u8]) -> String {
     if let Ok(nothing) = Center::NothingExecuted::abi_decode(data) {
-        return one_line(&format!("NothingExecuted: {}", handover_reason(&nothing.reason)));
+        return Untrusted(format!("NothingExecuted: {}", handover_reason(&nothing.reason))).shortened(MAX_REASON_CHARS);
     }
     if let Ok(error) = Center::AttestationCenterErrors::abi_decode(data) {
         return format!("{error:?}").trim_start_matches("AttestationCenterErrors::").chars().take(300).collect();
@@ -105,14 +109,9 @@ pub fn reason(data: &[u8]) -> String {
         return "reverted without a reason".to_owned();
     }
     match alloy::sol_types::decode_revert_reason(data) {
-        Some(reason) => one_line(&reason),
+        Some(reason) => Untrusted(reason).shortened(MAX_REASON_CHARS),
         None => format!("reverted with {}", alloy::hex::encode_prefixed(&data[..data.len().min(68)])),
     }
-}
-
-/// Another contract may have written the text, so only one line of printable characters is kept.
-fn one_line(text: &str) -> String {
-    text.chars().filter(|c| !c.is_control()).take(300).collect()
 }
 
 /// Whether the data is the EntryPoint's refusal with this ERC-4337 code.

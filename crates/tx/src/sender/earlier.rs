@@ -103,8 +103,8 @@ impl Sender {
             return Ok(Some(continued(&own, intent, nonce, gas)));
         }
         let pool = self.pooled_transactions(earlier.keys().copied().collect()).await;
-        if let Some((nonce, same)) = pool.iter().find(|(_, transaction)| fulfils(&transaction, intent)) {
-            return Ok(Some(continued(&same, intent, *nonce, gas)));
+        if let Some((nonce, same)) = pool.iter().find(|(_, transaction)| fulfils(transaction, intent)) {
+            return Ok(Some(continued(same, intent, *nonce, gas)));
         }
         if earlier.values().any(Option::is_none) {
             (self.attempts.tell)(&format!("not sent yet: waiting for an earlier transaction of {address}"));

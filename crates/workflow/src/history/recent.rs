@@ -7,6 +7,7 @@ use std::collections::{HashMap, VecDeque};
 
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
+use ditto_system::Untrusted;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
@@ -53,7 +54,7 @@ impl Recent {
             }
         }
         let runs = workflows.entry(line.workflow).or_default();
-        let reason = reason.map(|reason| reason.chars().map(replace_control).take(REASON).collect());
+        let reason = reason.map(|reason| Untrusted(reason).shortened(REASON));
         let slot = line.slot;
         let attempt = line.attempt;
         let at = line.at_ms / 1_000;
@@ -80,10 +81,6 @@ impl Recent {
     pub fn of(&self, workflow: WorkflowId) -> Vec<Run> {
         self.0.lock().get(&workflow).into_iter().flatten().rev().cloned().collect()
     }
-}
-
-fn replace_control(c: char) -> char {
-    if c.is_control() { ' ' } else { c }
 }
 
 /// The event in words for the author; `None` if it concerns only the operator.
@@ -163,7 +160,7 @@ mod tests {
         assert_eq!(run.state, "not_run");
         assert!(!format!("{run:?}").contains("secret"), "{run:?}");
         recent.note(&line(5, 2, simulated("threw", "no\u{1b}[2Jprice")));
-        assert_eq!(recent.of(5)[0].reason.as_deref(), Some("threw: no [2Jprice"));
+        assert_eq!(recent.of(5)[0].reason.as_deref(), Some("threw: no\u{fffd}[2Jprice"));
     }
 
     #[test]

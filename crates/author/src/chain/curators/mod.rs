@@ -8,6 +8,7 @@ pub(crate) mod signing;
 use alloy::primitives::{Address, B256, Bytes};
 use ditto_chain::bindings::curators::Curators::Version;
 use ditto_chain::{Rpc, RpcError};
+use ditto_system::Untrusted;
 use ditto_workflow::curated;
 
 use crate::chain::block::Block;
@@ -24,10 +25,10 @@ pub(crate) async fn versions(
     Ok(curated::versions(&answer))
 }
 
-/// A name as text. It is untrusted, so control characters are sanitized.
+/// A curator's name as text.
 pub(crate) fn text(name: B256) -> String {
     let end = name.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
-    String::from_utf8_lossy(&name[..end]).chars().filter(|c| !c.is_control()).collect()
+    Untrusted(String::from_utf8_lossy(&name[..end])).to_string()
 }
 
 /// A name as the contract stores it; `None` if it is empty or longer than 32 bytes.
@@ -44,7 +45,7 @@ mod tests {
     fn a_name_round_trips_unless_it_is_hostile() {
         assert_eq!(name("usdc vault").map(text), Some("usdc vault".into()));
         assert_eq!([name(""), name("a\0"), name(&"a".repeat(33))], [None; 3]);
-        assert_eq!(text(B256::right_padding_from(b"\x1b[2Jx")), "[2Jx");
+        assert_eq!(text(B256::right_padding_from(b"\x1b[2Jx")), "\u{fffd}[2Jx");
         assert_eq!(text(B256::repeat_byte(b'a')).len(), 32);
     }
 }

@@ -13,6 +13,7 @@ use clap::Args;
 use ditto_core::terminal::{DIM, WARNING};
 use ditto_evaluator::Key;
 use ditto_protocol::task::WorkflowId;
+use ditto_system::Untrusted;
 use serde_json::json;
 
 use self::choice::Choice;
@@ -288,7 +289,7 @@ fn show(choice: &Choice<'_>, settles: bool, decoder: &Decoder) {
 }
 
 fn left_out(item: &Item, reason: &str) -> String {
-    format!("{:?}: {}", item.key.to_string(), reason.replace(char::is_control, " "))
+    format!("{:?}: {}", item.key.to_string(), Untrusted(reason))
 }
 
 #[cfg(test)]

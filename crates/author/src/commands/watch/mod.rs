@@ -21,6 +21,7 @@ use ditto_core::address::parse_address;
 use ditto_core::terminal::{DIM, WARNING, with_causes};
 use ditto_evaluator::Code;
 use ditto_protocol::task::WorkflowId;
+use ditto_system::Untrusted;
 use futures::future::{Either, pending, select};
 
 use self::delivery::{Notification, deliver, notifications, read, with_codes, write};
@@ -477,7 +478,7 @@ impl<'a> Watcher<'a> {
                 counted(items.len(), "item"),
                 date(first.due),
                 first.key,
-                first.reason.replace(char::is_control, " "),
+                Untrusted(&first.reason),
             );
             // A later operation of the run may skip further items.
             let what = format!("skipped {} {}", first.due, first.skipped_in_run);
@@ -508,6 +509,7 @@ impl<'a> Watcher<'a> {
             nodes: &self.options.rpc,
             patience,
             script: Some(attempt::for_assessment),
+            reported: &[],
         };
         let assessment = assess(&scope, status, self.memory.entry(id).or_default()).await;
         assessment.add_to(status);

@@ -6,12 +6,12 @@ use crate::chain::following::Announced;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published::Found;
-use crate::trial::attempt;
+use crate::trial::followers;
 
 /// The lines that follow the announcement.
 pub(super) async fn prediction(network: &Network, found: &Found, update: &Announced, nodes: &[RpcFlag]) -> String {
     let version = update.version;
-    match Box::pin(attempt::preview_version(network, found, update.from, nodes)).await {
+    match Box::pin(followers::preview(network, found, update.from, nodes)).await {
         Ok(tried) => {
             let problems: String = tried.problems.iter().map(|problem| format!("\n{problem}")).collect();
             format!("\nVersion {version} was tried: {}{problems}", tried.in_words())

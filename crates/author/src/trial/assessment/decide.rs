@@ -6,6 +6,7 @@ use super::Assessment;
 use super::facts::{Due, Facts, ScriptCheck};
 use super::failed_read::FailedRead;
 use super::verdict::{Verdict, is_refusal};
+use crate::chain::feed_status::FeedStatus;
 use crate::model::units::date;
 use crate::trial::overdue::Overdue;
 
@@ -13,7 +14,7 @@ use crate::trial::overdue::Overdue;
 pub(super) fn decide(status: &[Diagnostic], facts: Facts) -> Assessment {
     let findings = findings(&facts);
     let predicted = facts.predicted().to_vec();
-    let all = Vec::from_iter(status.iter().chain(&findings).chain(&predicted));
+    let all = Vec::from_iter(status.iter().chain(&findings).chain(&predicted).chain(&facts.reported));
     let verdict = verdict(&facts, &all);
     // Operators that follow other rules may not owe the run.
     let late = owed_run(&facts).filter(|owed| owed.is_late == Ok(true) && facts.unsupported.is_none());
@@ -39,12 +40,14 @@ pub(super) fn decide(status: &[Diagnostic], facts: Facts) -> Assessment {
         overdue,
         failed_read,
         summary: facts.summary,
+        feeds: facts.feeds,
         attempted,
         predicted,
         is_expected: facts.outlook.is_expected,
         budgets_renew,
         renewal: facts.due.and_then(|due| due.renewal),
         findings,
+        reported: facts.reported,
         gas,
     }
 }
@@ -94,6 +97,7 @@ fn findings(facts: &Facts) -> Vec<Diagnostic> {
         ScriptCheck::Skipped | ScriptCheck::Inconclusive(_) | ScriptCheck::Conclusive { .. } => {}
     }
     findings.extend_from_slice(&facts.funds);
+    findings.extend(facts.feeds.iter().filter_map(FeedStatus::problem));
     findings
 }
 

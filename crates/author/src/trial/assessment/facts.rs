@@ -6,6 +6,7 @@ use super::due_run::DueRun;
 use super::failed_read::FailedRead;
 use super::outlook::Outlook;
 use super::script::Attempted;
+use crate::chain::feed_status::FeedStatus;
 use crate::chain::run_gas::RunGas;
 use crate::trial::summary::Summary;
 
@@ -32,6 +33,9 @@ pub(super) struct Facts {
     pub script: ScriptCheck,
     /// Warnings that the funds will not cover the next run.
     pub funds: Vec<Diagnostic>,
+    pub feeds: Vec<FeedStatus>,
+    /// An operator's problems with the workflow, and what may explain them.
+    pub reported: Vec<Diagnostic>,
     /// The failure that ended the loading, or left the funds or the gas prices unknown.
     pub incomplete: Option<FailedRead>,
 }

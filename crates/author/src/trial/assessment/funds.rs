@@ -1,5 +1,6 @@
 //! Warns in advance that funds will not cover a workflow's next payment, also before its first one is due.
 
+use alloy::primitives::U256;
 use ditto_chain::RpcError;
 use ditto_evaluator::{Code, Diagnostic, Join, Severity};
 use ditto_workflow::policy::account;
@@ -7,6 +8,9 @@ use ditto_workflow::policy::account;
 use crate::chain::cost;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
+use crate::chain::permissions::Permissions;
+use crate::chain::session_id::SessionId;
+use crate::model::payments::script;
 use crate::model::sentence::{self, Payments};
 use crate::model::state::State;
 use crate::trial::payer::Payer;
@@ -32,6 +36,36 @@ pub(super) async fn check_payment(
     }
     let Some(payments) = Payments::from_calls(&summary.calls) else { return Ok(None) };
     Ok(Payer::new(network, status).shortfall(&payments, units).await?.map(warning))
+}
+
+/// Refuses a sheet's script if the account cannot pay all rows, as its dry run would.
+pub(super) async fn check_sheet(
+    network: &Network,
+    status: &WorkflowStatus,
+    summary: &Summary,
+    code: &[u8],
+) -> Result<Option<Diagnostic>, RpcError> {
+    let Some(sheet) = script::read(code) else { return Ok(None) };
+    let calls = Vec::from_iter(sheet.rows.iter().map(|row| row.call(sheet.token)));
+    let Some(payments) = Payments::from_calls(&calls) else { return Ok(None) };
+    let mut units = summary.decoder.units.clone();
+    units.learn(&network.rpc, network.block.hash, vec![sheet.token]).await;
+    let lack = Payer::new(network, status).shortfall(&payments, &units).await?;
+    Ok(lack.map(|lack| Code::LacksFunds.error(format!("the list needs {lack}"))))
+}
+
+/// Warns if today's budget does not cover the calls of a script's last run.
+pub(super) async fn check_budget(
+    network: &Network,
+    status: &WorkflowStatus,
+    summary: &Summary,
+) -> Result<Option<Diagnostic>, RpcError> {
+    let session = SessionId::from(&status.found.workflow);
+    let permissions = Permissions::read(network, session, summary.decoder.clone()).await?;
+    let calls = summary.calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
+    // Calls that an unspent budget would refuse too have another problem.
+    let spent = permissions.refusal(calls, None).today.filter(|refusal| refusal.code == Code::BudgetSpent);
+    Ok(spent.map(|spent| spent.with_severity(Severity::Warning)))
 }
 
 /// Estimates whether the payer can cover the gas of a run that cannot be simulated, such as one whose grant has yet to renew.

@@ -11,6 +11,7 @@ use super::script::{Attempted, ScriptRun, Work};
 use super::steps::{Depth, Steps};
 use super::{Scope, funds};
 use crate::chain::executions::Ended;
+use crate::chain::feed_status::FeedStatus;
 use crate::chain::grant::GrantState;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::published;
@@ -26,8 +27,12 @@ use crate::trial::summary::Summary;
 /// Reads what is needed to assess a workflow. One that has ended needs no requests.
 pub(super) async fn load(scope: &Scope<'_>, status: &WorkflowStatus, memory: &mut Memory) -> Facts {
     let network = scope.network;
-    let facts =
-        Facts { has_operator: network.operator.is_some(), unknown_past: unknown_past(status), ..Facts::default() };
+    let facts = Facts {
+        has_operator: network.operator.is_some(),
+        unknown_past: unknown_past(status),
+        reported: if status.state == State::Active { scope.reported.to_vec() } else { Vec::new() },
+        ..Facts::default()
+    };
     if status.state.is_over() {
         return facts;
     }
@@ -57,11 +62,9 @@ impl<'a> Loader<'a> {
         }
         let workflow = status.found.for_operators();
         self.facts.background.extend(old_state::check(network, &workflow).await);
-        if !status.state.is_over() {
-            let unchosen = wait::not_chosen(&workflow, network.rpc.chain());
-            self.facts.background.extend(unchosen.map(|found| found.prefixed("publish it again, because ")));
-        }
-
+        let unchosen = wait::not_chosen(&workflow, network.rpc.chain());
+        self.facts.background.extend(unchosen.map(|found| found.prefixed("publish it again, because ")));
+        self.facts.feeds = FeedStatus::read_all(&workflow, network.rpc.chain(), network.operator.as_deref()).await;
         // The other checks are still useful if it is unknown whether a run is due.
         let due = self.read_due_run().await.unwrap_or_else(|failed| {
             self.facts.unknown_due = Some(failed);
@@ -77,6 +80,9 @@ impl<'a> Loader<'a> {
         self.facts.steps = self.check_steps(&summary).await?;
         if !summary.is_certain && status.state == State::Active {
             self.facts.script = self.check_script(&code, due).await?;
+        }
+        if matches!(self.facts.script, ScriptCheck::NotRun) {
+            Box::pin(self.check_without_script(&code, &summary)).await?;
         }
         self.check_funds(&summary).await?;
         if summary.funds_error.is_some() || network.block.rules.lacks_prices {
@@ -158,6 +164,21 @@ impl<'a> Loader<'a> {
             }
             _ => self.predict(attempted, Outlook::new(network, status, None), None),
         })
+    }
+
+    /// What the chain shows about the next run of a script. The rest of a run that has begun is known only to the script.
+    async fn check_without_script(&mut self, code: &[u8], summary: &Summary) -> Result<(), FailedRead> {
+        let Self { scope, status, .. } = *self;
+        if status.unfinished.is_some() || status.may_be_unfinished {
+            return Ok(());
+        }
+        if self.facts.outlook.is_expected && self.is_granted() {
+            self.facts.steps.findings.extend(funds::check_sheet(scope.network, status, summary, code).await?);
+        }
+        if !self.facts.reported.is_empty() && !self.is_refused() {
+            self.facts.reported.extend(funds::check_budget(scope.network, status, summary).await?);
+        }
+        Ok(())
     }
 
     /// Works out whether a dry run's problems apply to the next run.

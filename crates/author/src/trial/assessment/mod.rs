@@ -23,8 +23,9 @@ pub(crate) use self::failed_read::stalled_chain;
 pub(crate) use self::memory::Memory;
 use self::script::Work;
 pub(crate) use self::script::{Attempted, RunScript, ScriptRun};
-pub(crate) use self::verdict::Verdict;
+pub(crate) use self::verdict::{Verdict, is_untried};
 use crate::chain::cache::Cache;
+use crate::chain::feed_status::FeedStatus;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
@@ -45,13 +46,15 @@ pub(crate) struct Scope<'a> {
     pub patience: u64,
     /// `None` if the view runs no scripts.
     pub script: Option<RunScript>,
+    /// The problems that an operator reports about the workflow.
+    pub reported: &'a [Diagnostic],
 }
 
 impl<'a> Scope<'a> {
     /// Uses the default patience, and runs no scripts.
     #[must_use]
     pub(crate) fn new(network: &'a Network, decoder: &'a Decoder) -> Self {
-        Self { network, decoder, nodes: &[], patience: overdue::patience(network), script: None }
+        Self { network, decoder, nodes: &[], patience: overdue::patience(network), script: None, reported: &[] }
     }
 }
 
@@ -65,6 +68,8 @@ pub(crate) struct Assessment {
     pub failed_read: Option<Diagnostic>,
     /// `None` for a workflow that has ended.
     pub summary: Option<Summary>,
+    /// The states of its feeds.
+    pub feeds: Vec<FeedStatus>,
     /// The dry run of its script, if one was needed.
     pub attempted: Option<Attempted>,
     /// The problems that this dry run predicts.
@@ -77,6 +82,8 @@ pub(crate) struct Assessment {
     pub renewal: Option<u64>,
     /// The other findings, beyond those that the status has.
     findings: Vec<Diagnostic>,
+    /// What an operator reports. It comes last, because the other findings are more precise.
+    reported: Vec<Diagnostic>,
     gas: Option<RunGas>,
 }
 
@@ -125,8 +132,9 @@ impl Assessment {
     /// Adds the findings to a workflow's status, except for an overdue run.
     pub(crate) fn add_to(&self, status: &mut WorkflowStatus) {
         let (problems, others): (Vec<_>, Vec<_>) = self.findings.iter().cloned().partition(Diagnostic::is_error);
-        status.add_hindrances(problems.into_iter().chain(self.predicted.iter().cloned()));
-        status.diagnostics.extend(others.into_iter().chain(self.failed_read.clone()));
+        let (reported, hints): (Vec<_>, Vec<_>) = self.reported.iter().cloned().partition(Diagnostic::is_error);
+        status.add_hindrances(problems.into_iter().chain(self.predicted.iter().cloned()).chain(reported));
+        status.diagnostics.extend(others.into_iter().chain(hints).chain(self.failed_read.clone()));
         status.run_gas = self.gas;
     }
 

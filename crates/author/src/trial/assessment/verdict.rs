@@ -75,16 +75,11 @@ impl Verdict {
         }
         self
     }
+}
 
-    /// Takes account of further findings. The first reason for a refusal stays.
-    pub(crate) fn include<'a>(&mut self, findings: impl IntoIterator<Item = &'a Diagnostic>) {
-        if matches!(self, Self::Refused { .. }) {
-            return;
-        }
-        if let Some(reason) = findings.into_iter().find(|found| is_refusal(found)) {
-            *self = Self::Refused { reason: reason.clone() };
-        }
-    }
+/// Whether only the script could show if the next run works, and the view has not run it.
+pub(crate) fn is_untried(findings: &[Diagnostic]) -> bool {
+    findings.iter().any(|found| found.code == Code::ScriptNotRun)
 }
 
 /// Whether a finding prevents the next run. An overdue run is only a symptom.

@@ -1,4 +1,5 @@
-//! Tries an update for a published workflow: with its own account, arguments, policy and limits.
+//! Tries an update for a published workflow: with its own account, arguments, policy and limits. `curate` shows the result to
+//! the curator, and `status` and `watch` to the follower.
 
 use anyhow::Context;
 use ditto_evaluator::Code;
@@ -7,12 +8,15 @@ use ditto_sandbox_api::outcome::Outcome as RunOutcome;
 use ditto_workflow::curated::Follow;
 
 use super::{Follower, Outcome, Update};
+use crate::chain::block::Block;
 use crate::chain::following::{self, Following, NEVER};
 use crate::chain::inspect;
 use crate::chain::network::Network;
+use crate::chain::nodes::RpcFlag;
 use crate::chain::published::{self, Found};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::FollowedPolicy;
+use crate::model::outcome::Attempt;
 use crate::trial::assessment::{Attempted, ScriptRun};
 use crate::trial::attempt;
 
@@ -47,23 +51,20 @@ pub(super) async fn try_update(
 
     let present = following::policies(rpc, contracts.registry, &terms, version, block).await?;
     let updated = FollowedPolicy { curator: update.policy.clone(), follower: terms.within };
-    let tried = run(network, &found, update.code, &updated).await?;
+    let Trial { tried, refused } = Trial::make(network, &found, &[], update.code, &updated, &present).await?;
     // The remedies are for the follower, not for the curator.
     follower.problems = Vec::from_iter(tried.problems.iter().map(|problem| problem.message.clone()));
     follower.outcome = match judge(&tried) {
         Some(outcome) => outcome,
         None => {
             let code = following::content(rpc, contracts.registry, block, version.code).await?;
-            compare(&tried, &run(network, &found, &code, &present).await?)
+            compare(&tried, &run(network, &found, &[], &code, &present).await?)
         }
     };
-    // A later run may make calls that this one did not.
-    let refused = Vec::from_iter(updated.newly_refused(&present.curator));
-    if !refused.is_empty() && follower.outcome < Outcome::Failing {
-        let mut decoder = Decoder::standard();
-        decoder.learn_code(&String::from_utf8_lossy(update.code));
-        let calls = decoder.rules(&refused);
-        follower.problems.push(format!("its own policy refuses any run that makes the newly allowed {calls}"));
+    if let Some(refused) = refused
+        && follower.outcome < Outcome::Failing
+    {
+        follower.problems.push(refused);
         follower.outcome = Outcome::Unknown;
     }
     if follower.outcome == Outcome::Unknown {
@@ -72,9 +73,55 @@ pub(super) async fn try_update(
     Ok(true)
 }
 
-async fn run(network: &Network, found: &Found, code: &[u8], followed: &FollowedPolicy) -> anyhow::Result<Attempted> {
+/// Tries the curator's version that is in force for a follower at a later time.
+pub(crate) async fn preview(network: &Network, found: &Found, time: u64, nodes: &[RpcFlag]) -> anyhow::Result<Attempt> {
+    let later = &Network { block: Block { timestamp: time, ..network.block }, ..network.clone() };
+    let present = published::followed_policy(network, found).await?;
+    let updated = published::followed_policy(later, found).await?;
+    let (present, updated) = present.zip(updated).context("it has no session that follows the curator")?;
+    let code = published::code(later, found).await?;
+    let Trial { tried, refused } = Trial::make(later, found, nodes, &code, &updated, &present).await?;
+    let mut attempt = tried.attempt;
+    attempt.problems.extend(refused);
+    Ok(attempt)
+}
+
+/// What an update means for one follower.
+struct Trial {
+    tried: Attempted,
+    /// Names the calls that the update newly allows, and the follower refuses. A later run may make calls that this one did not.
+    refused: Option<String>,
+}
+
+impl Trial {
+    async fn make(
+        network: &Network,
+        found: &Found,
+        nodes: &[RpcFlag],
+        code: &[u8],
+        updated: &FollowedPolicy,
+        present: &FollowedPolicy,
+    ) -> anyhow::Result<Self> {
+        let tried = run(network, found, nodes, code, updated).await?;
+        let rules = Vec::from_iter(updated.newly_refused(&present.curator));
+        let refused = (!rules.is_empty()).then(|| {
+            let mut decoder = Decoder::standard();
+            decoder.learn_code(&String::from_utf8_lossy(code));
+            format!("its own policy refuses any run that makes the newly allowed {}", decoder.rules(&rules))
+        });
+        Ok(Self { tried, refused })
+    }
+}
+
+async fn run(
+    network: &Network,
+    found: &Found,
+    nodes: &[RpcFlag],
+    code: &[u8],
+    followed: &FollowedPolicy,
+) -> anyhow::Result<Attempted> {
     let found = Found { policy: Some(followed.in_force()), ..found.clone() };
-    let run = ScriptRun { network, nodes: &[], found: &found, code, slot: None, owed: None };
+    let run = ScriptRun { network, nodes, found: &found, code, slot: None, owed: None };
     Box::pin(attempt::dry_run_with_policy(run, Some(followed.clone()))).await
 }
 

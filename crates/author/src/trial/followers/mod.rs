@@ -9,16 +9,17 @@ use alloy::primitives::{Address, B256};
 use ditto_chain::RpcError;
 use ditto_core::terminal::with_causes;
 use ditto_protocol::task::WorkflowId;
+use ditto_system::Untrusted;
 use ditto_workflow::policy::Policy;
 use futures::future::join_all;
 use serde::Serialize;
 
+pub(crate) use self::accounts::preview;
 use crate::chain::block::Block;
 use crate::chain::curators::scan;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
 use crate::system::IS_NATIVE;
-use crate::trial::dry_run::plain;
 
 /// Followers that are tried at once. Each has a sandbox of its own, and WebAssembly has one thread for scripts.
 const CONCURRENCY: usize = if IS_NATIVE { 4 } else { 1 };
@@ -147,7 +148,7 @@ impl Survey {
                 Ok(true) => {}
                 Err(error) => {
                     failed += usize::from(error.chain().any(|cause| cause.is::<RpcError>()));
-                    follower.problems.push(format!("not tried: {}", plain(&with_causes(&error))));
+                    follower.problems.push(format!("not tried: {}", Untrusted(&with_causes(&error)).lines()));
                 }
             }
             self.followers.push(follower);

@@ -1,13 +1,14 @@
 //! The next call of a vault's workflow, and its due time. `RecurringVault` and `AccountWorkflows` expose both; other
 //! vaults can only be inspected by a dry run.
 
-use alloy::primitives::{Address, B256, Bytes, U256};
+use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol;
 use alloy::sol_types::SolCall;
 use ditto_chain::RpcError;
 use ditto_sandbox_api::Call;
 use serde::Serialize;
 
+use crate::chain::curators;
 use crate::chain::owners::optional;
 use crate::model::decoder::Decoder;
 use crate::model::erc20;
@@ -93,7 +94,7 @@ impl Next {
     #[must_use]
     pub(crate) fn in_words(&self, decoder: &Decoder) -> String {
         if let Ok(CuratedCalls::runCall { curator, name }) = CuratedCalls::runCall::abi_decode(&self.data) {
-            let curated = format!("{curator}/{}", name_as_text(name));
+            let curated = format!("{curator}/{}", curators::text(name));
             return format!("the calls of {curated}, which `{PROGRAM} curated {curated}` shows");
         }
         let call = Call { to: self.target.into(), value: self.value_wei.to_be_bytes(), data: self.data.to_vec() };
@@ -121,12 +122,6 @@ impl Next {
         }
         found
     }
-}
-
-/// A curator's name as text. It is untrusted.
-fn name_as_text(name: B256) -> String {
-    let text = String::from_utf8_lossy(name.as_slice()).trim_end_matches('\0').to_owned();
-    text.chars().map(|c| if c.is_control() { '\u{fffd}' } else { c }).collect()
 }
 
 /// The next call, if the vault exposes it.
