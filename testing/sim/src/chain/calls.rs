@@ -224,7 +224,8 @@ impl Chain {
                 let done = |state: &State| state.done.get(&name).copied().unwrap_or_default();
                 let (before, mut after) = (done(state), State::clone(state));
                 // A call does not see its own block's hash, unless it overrides the history contract.
-                let has_history = overrides.get(alloy::eips::eip2935::HISTORY_STORAGE_ADDRESS.to_string()).is_some();
+                let has_history =
+                    overrides.get(alloy::hex::encode_prefixed(alloy::eips::eip2935::HISTORY_STORAGE_ADDRESS)).is_some();
                 let went = self.submit(
                     &mut after,
                     (block.number + u64::from(has_history), block.time + 1),
