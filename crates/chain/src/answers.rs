@@ -1,5 +1,5 @@
 //! What nodes answer, with the fields that are used. Pins, the local EVM and scripts' reads decode their own headers,
-//! because those decide signed results.
+//! because those need further fields.
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bytes, Log, U64, U256};
@@ -40,12 +40,13 @@ impl Header {
 
 /// A pending or mined transaction. System transactions of rollups omit some fields.
 #[derive(Clone, Debug, Default, Deserialize)]
-#[serde(default, rename_all = "camelCase")]
+#[serde(rename_all = "camelCase")]
 pub struct Transaction {
     pub hash: B256,
     pub from: Address,
     pub nonce: Option<U64>,
     pub to: Option<Address>,
+    #[serde(default)]
     pub value: U256,
     pub input: Bytes,
     pub gas_price: Option<U256>,
@@ -87,7 +88,7 @@ impl Receipt {
 
     /// The price of its gas in gwei: in wei, a counter of 64 bits would overflow after 18 ether.
     #[must_use]
-    pub fn fee_gwei(&self) -> u64 {
+    pub fn gas_fee_gwei(&self) -> u64 {
         let wei = u128::from(self.gas_used).saturating_mul(self.effective_gas_price);
         u64::try_from(wei / 1_000_000_000).unwrap_or(u64::MAX)
     }

@@ -3,7 +3,7 @@
 use alloy::primitives::{B256, U64};
 use serde::Deserialize;
 
-use crate::{Anchor, Request, Rpc, RpcError, at};
+use crate::{Request, Rpc, RpcError};
 
 /// Blocks that are fuller than this are crowded. EIP-1559 aims at half or less, and a builder stops early when the next
 /// gas limit does not fit. Owners' tips depend on it, so it is part of the protocol.
@@ -21,7 +21,7 @@ struct Usage {
 /// # Errors
 /// When the endpoint does not return the header.
 pub async fn is_crowded(rpc: &Rpc, block: B256) -> Result<bool, RpcError> {
-    let header = Request::header(at(block)).anchored(Anchor::Hash(block));
+    let header = Request::anchored_header(block);
     let usage: Usage = rpc.ask_for(header).await?;
     Ok(usage.gas_used.to::<u128>() * 100 / usage.gas_limit.to::<u128>().max(1) > CROWDED_PERCENT.into())
 }

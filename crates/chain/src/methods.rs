@@ -52,6 +52,12 @@ impl Request {
         }
     }
 
+    /// The [`Self::header`] with this hash, from an endpoint that has it on its chain.
+    #[must_use]
+    pub fn anchored_header(hash: B256) -> Self {
+        Self::header(hash.into()).anchored(Anchor::Hash(hash))
+    }
+
     /// The [`Self::header`] with this number.
     #[must_use]
     pub fn block(number: u64) -> Self {

@@ -132,7 +132,7 @@ impl Departures {
         let ask = |signer| node.call(node.entry_point, &getAssignedOperatorCall { delegatedSigner: signer }, head.hash);
         let answers = rpc.ask_all(signers.iter().map(|(signer, _)| ask(*signer)).collect()).await;
         for ((signer, block), answer) in signers.into_iter().zip(answers) {
-            let mut operator = decoded::<getAssignedOperatorCall>(rpc.chain(), Some(answer))?;
+            let mut operator = decoded::<getAssignedOperatorCall>(rpc, Some(answer))?;
             if operator.is_zero() {
                 operator = former_operator(node, signer, block).await?;
             }
@@ -155,6 +155,6 @@ async fn former_operator(node: &Node, signer: Address, block: u64) -> Result<Add
             tracing::info!(%signer, %error, "cannot find a departed executor's operator; some of its turns may stay empty");
             Ok(Address::ZERO)
         }
-        answer => decoded::<getAssignedOperatorCall>(node.chain.rpc().chain(), Some(answer)),
+        answer => decoded::<getAssignedOperatorCall>(node.chain.rpc(), Some(answer)),
     }
 }

@@ -2,8 +2,7 @@
 
 use alloy::primitives::{Address, B256, Bytes};
 use alloy::sol_types::SolCall;
-use ditto_chain::{Anchor, Answer, Batcher, EthCall, LATEST, Request, RpcError, at};
-use serde::de::DeserializeOwned;
+use ditto_chain::{Anchor, Answer, Batcher, EthCall, LATEST, Request, Rpc, RpcError, at};
 
 use crate::contracts::DittoEntryPoint::protocolFeesCall;
 
@@ -39,17 +38,8 @@ impl Node {
 ///
 /// # Errors
 /// If the response is missing or malformed.
-pub fn decoded<C: SolCall>(chain: u64, answer: Option<Answer>) -> Result<C::Return, RpcError> {
-    let returned: Bytes = read(chain, answer)?;
+pub fn decoded<C: SolCall>(rpc: &Rpc, answer: Option<Answer>) -> Result<C::Return, RpcError> {
+    let returned: Bytes = rpc.decode(answer)?;
     C::abi_decode_returns(&returned)
-        .map_err(|error| RpcError::shape(chain, format!("{} returned {returned}: {error}", C::SIGNATURE)))
-}
-
-/// Reads an answer.
-///
-/// # Errors
-/// If the response is missing or malformed.
-pub fn read<T: DeserializeOwned>(chain: u64, answer: Option<Answer>) -> Result<T, RpcError> {
-    let answer = answer.unwrap_or_else(|| Err(RpcError::shape(chain, "no answer")))?;
-    serde_json::from_str(answer.get()).map_err(|error| RpcError::shape(chain, error.to_string()))
+        .map_err(|error| RpcError::shape(rpc.chain(), format!("{} returned {returned}: {error}", C::SIGNATURE)))
 }

@@ -85,6 +85,6 @@ impl Observe {
 
     async fn ask<C: SolCall>(&self, call: &C, now: &Situation) -> Result<C::Return, RpcError> {
         let answer = self.node.chain.rpc().ask(self.node.call(self.node.entry_point, call, now.head.hash)).await;
-        decoded::<C>(self.node.chain.rpc().chain(), Some(answer))
+        decoded::<C>(self.node.chain.rpc(), Some(answer))
     }
 }

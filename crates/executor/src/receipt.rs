@@ -30,9 +30,7 @@ impl TxOutcome {
     /// Reads the entry point's events.
     #[must_use]
     pub fn read(receipt: &Receipt, entry_point: Address) -> Self {
-        let gas = U256::from(receipt.gas_used) * U256::from(receipt.effective_gas_price);
-        let spent = gas + U256::from(receipt.l1_fee.unwrap_or_default());
-        let mut outcome = Self { reverted: receipt.status == 0, spent, ..Self::default() };
+        let mut outcome = Self { reverted: receipt.status == 0, spent: receipt.fee(), ..Self::default() };
         for log in receipt.logs.iter().filter(|log| log.address() == entry_point) {
             let workflow = |vault, id| Workflow { vaultAddress: vault, workflowId: id };
             if let Ok(event) = Succeeded::decode_log_data(log.data()) {

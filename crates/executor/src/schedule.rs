@@ -50,7 +50,7 @@ pub async fn own(node: &Node, epoch: &Epoch, at: B256, blocks: Range<u64>) -> Re
     let requests = slots.iter().map(|slot| node.call(node.entry_point, &is_on_duty(slot), at)).collect();
     let mut own = Vec::new();
     for (slot, answer) in slots.into_iter().zip(node.chain.rpc().ask_all(requests).await) {
-        if decoded::<isValidExecutorCall>(node.chain.rpc().chain(), Some(answer))? {
+        if decoded::<isValidExecutorCall>(node.chain.rpc(), Some(answer))? {
             own.push(slot);
         }
     }

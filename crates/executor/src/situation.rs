@@ -9,7 +9,7 @@ use crate::contracts::DittoEntryPoint::{
     isExecutorCall, isValidExecutorCall, nextEpochCall, takeoverAtCall,
 };
 use crate::contracts::fees::ProtocolFees::{ExecutionTerms, executionTermsCall};
-use crate::node::{Node, decoded, read};
+use crate::node::{Node, decoded};
 
 /// An executor's role in the next block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -124,12 +124,12 @@ impl Situation {
             Request::balance(node.signer, at(block)).anchored(Anchor::Hash(block)),
             Request::suggested_tip(),
         ];
-        let chain = node.chain.rpc().chain();
-        let mut answers = node.chain.rpc().ask_all(requests).await.into_iter();
+        let rpc = node.chain.rpc();
+        let mut answers = rpc.ask_all(requests).await.into_iter();
         let mut next = || answers.next();
-        let takes_part = decoded::<isExecutorCall>(chain, next())?;
-        let active = decoded::<isActiveExecutorCall>(chain, next())?;
-        let ahead = [decoded::<isValidExecutorCall>(chain, next())?, decoded::<isValidExecutorCall>(chain, next())?];
+        let takes_part = decoded::<isExecutorCall>(rpc, next())?;
+        let active = decoded::<isActiveExecutorCall>(rpc, next())?;
+        let ahead = [decoded::<isValidExecutorCall>(rpc, next())?, decoded::<isValidExecutorCall>(rpc, next())?];
         Ok(Self {
             head,
             active,
@@ -139,12 +139,12 @@ impl Situation {
                 (true, _) => Role::Waiting,
                 (false, _) => Role::NotExecutor,
             },
-            epoch: decoded::<currentEpochCall>(chain, next())?,
-            next: decoded::<nextEpochCall>(chain, next())?,
-            workflows: decoded::<getAmountActiveWorkflowsCall>(chain, next())?.saturating_to(),
-            executors: decoded::<getAmountExecutorsCall>(chain, next())?.saturating_to(),
-            terms: decoded::<executionTermsCall>(chain, next())?,
-            method: match decoded::<takeoverAtCall>(chain, next()) {
+            epoch: decoded::<currentEpochCall>(rpc, next())?,
+            next: decoded::<nextEpochCall>(rpc, next())?,
+            workflows: decoded::<getAmountActiveWorkflowsCall>(rpc, next())?.saturating_to(),
+            executors: decoded::<getAmountExecutorsCall>(rpc, next())?.saturating_to(),
+            terms: decoded::<executionTermsCall>(rpc, next())?,
+            method: match decoded::<takeoverAtCall>(rpc, next()) {
                 Ok(takeover) if takeover.signer == node.signer && !node.signer.is_zero() => {
                     Method::Takeover(takeover.absent)
                 }
@@ -153,9 +153,9 @@ impl Situation {
                 Err(RpcError::Reverted(_)) => Method::Uncapped,
                 Err(error) => return Err(error),
             },
-            nonce: read::<U64>(chain, next())?.to(),
-            balance: read(chain, next())?,
-            tip: suggested_tip(read(chain, next()))?,
+            nonce: rpc.decode::<U64>(next())?.to(),
+            balance: rpc.decode(next())?,
+            tip: suggested_tip(rpc.decode(next()))?,
         })
     }
 }

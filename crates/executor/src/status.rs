@@ -116,12 +116,12 @@ pub async fn operator_of(node: &Node, head: &Head) -> Result<Option<(Address, U2
     let rpc = node.chain.rpc();
     let entry_point = node.entry_point;
     let request = node.call(entry_point, &getAssignedOperatorCall { delegatedSigner: node.signer }, head.hash);
-    let operator = decoded::<getAssignedOperatorCall>(rpc.chain(), Some(rpc.ask(request).await))?;
+    let operator = decoded::<getAssignedOperatorCall>(rpc, Some(rpc.ask(request).await))?;
     if operator.is_zero() {
         return Ok(None);
     }
     let request = node.call(entry_point, &stakeOfCall { operator }, head.hash);
-    Ok(Some((operator, decoded::<stakeOfCall>(rpc.chain(), Some(rpc.ask(request).await))?)))
+    Ok(Some((operator, decoded::<stakeOfCall>(rpc, Some(rpc.ask(request).await))?)))
 }
 
 impl Money {

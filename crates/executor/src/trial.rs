@@ -176,7 +176,7 @@ pub(crate) async fn measure(
     let state = state.with_code(node.signer, &RunMeter::DEPLOYED_BYTECODE).with_balance(CALLER, SIMULATED_BALANCE);
     let call = EthCall::new(node.signer, data).sent_by(CALLER).with_gas(MOST_GAS);
     let request = next_block_request(now, fees, call, &state);
-    decoded::<RunMeter::tryRunsCall>(node.chain.rpc().chain(), Some(node.chain.rpc().ask(request).await))
+    decoded::<RunMeter::tryRunsCall>(node.chain.rpc(), Some(node.chain.rpc().ask(request).await))
 }
 
 /// Simulates the exact transaction that would be sent.
@@ -227,7 +227,7 @@ async fn check_call(node: &Node, now: &Situation, fees: Fees, data: Vec<u8>, gas
     let gas = gas.saturating_add(ditto_tx::offered_data_gas(node.chain.rpc().chain(), data.len(), fees));
     let call = EthCall::new(node.entry_point, data).sent_by(node.signer).with_gas(gas);
     let request = next_block_request(now, fees, call, &state);
-    decoded::<runMultipleWorkflowsCall>(node.chain.rpc().chain(), Some(node.chain.rpc().ask(request).await))
+    decoded::<runMultipleWorkflowsCall>(node.chain.rpc(), Some(node.chain.rpc().ask(request).await))
 }
 
 /// Builds an `eth_call` that runs as part of the next block, with these state overrides. It uses the highest gas price

@@ -84,7 +84,7 @@ impl Workflows {
         let pages = (0..count).step_by(step).map(|from| node.call(node.entry_point, &page(from), head.hash)).collect();
         let mut active = BTreeSet::new();
         for answer in node.chain.rpc().ask_all(pages).await {
-            let page = decoded::<getActiveWorkflowsCall>(node.chain.rpc().chain(), Some(answer))?;
+            let page = decoded::<getActiveWorkflowsCall>(node.chain.rpc(), Some(answer))?;
             active.extend(page.into_iter().map(|workflow| (workflow.vaultAddress, workflow.workflowId)));
         }
         self.at = Some(head);

@@ -21,7 +21,7 @@ impl<T: fmt::Display> Untrusted<T> {
 
     /// For a terminal, with its line breaks and tabs.
     #[must_use]
-    pub fn lines(&self) -> String {
+    pub fn multiline(&self) -> String {
         let text = self.0.to_string();
         text.chars().map(|c| if matches!(c, '\n' | '\t') { c } else { printable(c) }).collect()
     }
@@ -43,15 +43,18 @@ impl<T: fmt::Display> Untrusted<T> {
     /// Without Slack's mentions and labelled links. The message must turn off the other markup with `mrkdwn`.
     #[must_use]
     pub fn slack(&self) -> String {
-        with_entities(&self.lines())
+        with_entities(&self.multiline())
     }
 
-    /// Without Discord's inline markup. The message must turn off mentions with `allowed_mentions`.
+    /// Without Discord's markup. The message must turn off mentions with `allowed_mentions`.
     #[must_use]
     pub fn discord(&self) -> String {
         let mut escaped = String::new();
-        for c in self.to_string().chars() {
-            if matches!(c, '\\' | '[' | '<' | '*' | '_' | '~' | '|' | '`') {
+        for c in self.multiline().chars() {
+            let starts_line = escaped.is_empty() || escaped.ends_with('\n');
+            if matches!(c, '\\' | '[' | '<' | '*' | '_' | '~' | '|' | '`')
+                || (starts_line && matches!(c, '#' | '>' | '-'))
+            {
                 escaped.push('\\');
             }
             escaped.push(c);
@@ -88,7 +91,7 @@ mod tests {
     fn a_terminal_gets_no_control_characters() {
         let text = Untrusted("no \u{1b}[2J\u{202e}price\nso");
         assert_eq!(text.to_string(), "no \u{fffd}[2J\u{fffd}price so");
-        assert_eq!(text.lines(), "no \u{fffd}[2J\u{fffd}price\nso");
+        assert_eq!(text.multiline(), "no \u{fffd}[2J\u{fffd}price\nso");
         assert_eq!(format!("{:<4}|", Untrusted("a\n")), "a   |");
     }
 

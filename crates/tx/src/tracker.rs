@@ -59,7 +59,7 @@ impl<R: DeserializeOwned> Poll<R> {
     pub async fn ask(rpc: &Rpc, address: Address, hashes: Vec<B256>) -> Result<Self, RpcError> {
         // The nonce comes last, so it is read at the same state as the receipts or a later one. A transaction that is
         // mined between the two then lacks its receipt in one poll only.
-        let requests = hashes.iter().map(receipt).chain([Request::nonce(address, LATEST)]).collect();
+        let requests = hashes.iter().copied().map(Request::receipt).chain([Request::nonce(address, LATEST)]).collect();
         let mut answers = rpc.ask_all(requests).await;
         let mined = rpc.decode::<U64>(answers.pop())?.to();
         let mut receipts = BTreeMap::new();
@@ -95,12 +95,7 @@ impl<R> Poll<R> {
 /// # Errors
 /// When the endpoint does not answer for one of them.
 pub async fn receipts(rpc: &Rpc, hashes: &[B256]) -> Result<Vec<Option<Receipt>>, RpcError> {
-    let answers = rpc.ask_all(hashes.iter().map(receipt).collect()).await;
-    answers.into_iter().map(|answer| rpc.decode(Some(answer))).collect()
-}
-
-fn receipt(hash: &B256) -> Request {
-    Request::receipt(*hash)
+    rpc.ask_for_all(hashes.iter().copied().map(Request::receipt).collect()).await
 }
 
 /// The transaction that used a submission's nonce.

@@ -109,18 +109,15 @@ impl Records {
             let cache = &mut *self.cache.lock();
             let unsaved = std::mem::take(&mut cache.unsaved);
             was_stored = std::mem::replace(&mut cache.is_stored, true);
+            let entry = |(key, record): (&Key, &Record)| (stored_key(*key, record.is_partial), Some(encode(record)));
             if was_stored {
                 let change = |key: &Key| match cache.records.peek(key) {
-                    Some(record) => (stored_key(*key, record.is_partial), Some(encode(record))),
+                    Some(record) => entry((key, record)),
                     None => (stored_key(*key, false), None),
                 };
                 unsaved.iter().map(change).collect()
             } else {
-                cache
-                    .records
-                    .iter()
-                    .map(|(key, record)| (stored_key(*key, record.is_partial), Some(encode(record))))
-                    .collect()
+                cache.records.iter().map(entry).collect()
             }
         };
         let written = writer.write(move |tx| {
@@ -203,21 +200,21 @@ mod tests {
     const SHARES: [Share; 4] = [Share::Whole, Share::Part, Share::Idle, Share::Discarded];
 
     proptest! {
-            #[test]
-            fn a_record_survives_its_encoding(
-                (next, is_seeded, source) in (any::<u64>(), any::<bool>(), 0..4_usize),
-                executions in prop::collection::vec((0..1_u64 << 40, 0..4_usize, any::<Option<bool>>()), 0..8),
-            ) {
-                let mut record = Record { next, is_seeded, is_partial: is_seeded && source == 0, ..Record::default() };
-                for (slot, share, success) in executions {
-                    record.executed.push(Execution { slot, share: SHARES[share], success });
-                }
-                let key = (7, Address::repeat_byte(1), SOURCES[source]);
-                let stored_key = stored_key(key, record.is_partial);
-    let stored = encode(&record);
-                prop_assert_eq!(decode(stored_key, stored), Some((key, record)));
+        #[test]
+        fn a_record_survives_its_encoding(
+            (next, is_seeded, source) in (any::<u64>(), any::<bool>(), 0..4_usize),
+            executions in prop::collection::vec((0..1_u64 << 40, 0..4_usize, any::<Option<bool>>()), 0..8),
+        ) {
+            let mut record = Record { next, is_seeded, is_partial: is_seeded && source == 0, ..Record::default() };
+            for (slot, share, success) in executions {
+                record.executed.push(Execution { slot, share: SHARES[share], success });
             }
+            let key = (7, Address::repeat_byte(1), SOURCES[source]);
+            let stored_key = stored_key(key, record.is_partial);
+            let stored = encode(&record);
+            prop_assert_eq!(decode(stored_key, stored), Some((key, record)));
         }
+    }
 
     #[test]
     fn discards_do_not_displace_the_last_success() {

@@ -134,7 +134,9 @@ mod tests {
             let one = |request: &Value| {
                 let result = match request["method"].as_str().unwrap() {
                     "eth_chainId" => json!("0x1"),
-                    "eth_getBlockByNumber" if request["params"][0] == "0x14" => json!({ "hash": B256::ZERO }),
+                    "eth_getBlockByNumber" if request["params"][0] == "0x14" => {
+                        json!({ "number": "0x14", "hash": B256::ZERO, "timestamp": "0x1" })
+                    }
                     "eth_getBlockByNumber" => Value::Null,
                     _ => {
                         noted.lock().push(request["params"][0].clone());

@@ -143,7 +143,7 @@ fn check_names_the_location_and_fix_of_code_errors() {
         ("export const nothing = 1;\n".into(), "start", None, "export default defineWorkflow"),
         ("export default { run: () => { for (;;); } };\n".into(), "start", None, "1,000 ms"),
         ("export default { run: () => fetch(\"x\") };\n".into(), "start", Some(1), "nothing of a browser"),
-        ("export default { run: () => [{ to: 5 }] };\n".into(), "start", Some(1), "not an address"),
+        ("export default { run: () => [{ to: 5 }] };\n".into(), "start", None, "not an address"),
         (
             format!("{define}export default defineWorkflow(async () => []);\n"),
             "start",

@@ -102,6 +102,7 @@ const CASES: Record<string, Case> = {
   },
   "payroll without funds": {
     ...unfunded,
+    withoutScript: "refused",
     tokens: 10n ** 18n,
     fields: { triggers: later, payments: { file: "staff.csv", token, decimals: 18 } },
     files: { "staff.csv": `address,amount\n${payee},1\n${watched},1\n` },

@@ -180,10 +180,9 @@ fn heading(all: usize, running: usize, untried: usize) -> String {
     if untried == 0 {
         return format!("{running} of {all} workflows are running");
     }
-    let others = all - running - untried;
     format!(
-        "{}: {running} running, {others} not running, {untried} with a script that this page cannot check",
-        counted(all, "workflow")
+        "{running} of {all} workflows are known to be running. This page cannot check {}",
+        counted(untried, "script")
     )
 }
 
@@ -269,7 +268,7 @@ mod tests {
         let untried = [Code::ScriptNotRun.note("its script was not run")];
         let shown = badge(State::Active, false, &Verdict::Waiting, &untried).into_string();
         assert!(!shown.contains("good"), "{shown}");
-        assert!(heading(6, 2, 3).starts_with("6 workflows: 2 running, 1 not running, 3 with a script"));
+        assert_eq!(heading(6, 2, 3), "2 of 6 workflows are known to be running. This page cannot check 3 scripts");
     }
 
     #[test]

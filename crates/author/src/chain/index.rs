@@ -161,7 +161,7 @@ fn gaps(samples: &[WorkflowId], has_log: impl Fn(WorkflowId) -> bool) -> Vec<Ran
     between.chain(samples.iter().filter(|id| !has_log(**id)).map(|id| *id..id.saturating_add(1))).collect()
 }
 
-fn publication_logs(registry: Address) -> LogFilter {
+pub(crate) fn publication_logs(registry: Address) -> LogFilter {
     LogFilter::new([registry]).topic([WorkflowPublished::SIGNATURE_HASH])
 }
 

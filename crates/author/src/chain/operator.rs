@@ -82,11 +82,11 @@ impl Report {
                 run.reason.as_deref().unwrap_or("no reason is recorded")
             )
         });
-        let problems = checks.chain(refused).chain(self.stall());
-        problems.map(|text| Code::OperatorReport.error(Untrusted(text).to_string())).collect()
+        let errors = checks.chain(refused).map(|text| Code::OperatorReport.error(Untrusted(text).to_string()));
+        errors.chain(self.stall().map(|text| Code::OperatorReport.warning(Untrusted(text).to_string()))).collect()
     }
 
-    /// Says that the latest runs reached no block.
+    /// Says that the latest runs reached no block. That proves nothing, because other operators may have run them.
     fn stall(&self) -> Option<String> {
         let ended = self.runs.iter().filter(|run| !matches!(run.state.as_str(), "running" | "ready"));
         let lost = Vec::from_iter(ended.take_while(|run| matches!(run.state.as_str(), "not_run" | "not_included")));

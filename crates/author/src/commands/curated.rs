@@ -121,7 +121,7 @@ pub(crate) async fn run(options: &CuratedOptions) -> anyhow::Result<()> {
         println!("  {}", crate::trial::report::in_words(call));
     }
     for line in script.lines() {
-        println!("{}", Untrusted(line).lines());
+        println!("{}", Untrusted(line).multiline());
     }
     Ok(())
 }

@@ -347,6 +347,9 @@ fn show_curator(network: &Network, status: &Status) {
         for problem in next.attempt.iter().flat_map(|attempt| &attempt.problems) {
             entry("", &format!("{BAD}{problem}{BAD:#}"));
         }
+        for warning in next.attempt.iter().flat_map(|attempt| &attempt.warnings) {
+            entry("", &format!("{WARNING}{warning}{WARNING:#}"));
+        }
     }
 }
 

@@ -31,9 +31,9 @@ fn show(report: &Report) {
         Outcome::Refused => "is refused".to_owned(),
         Outcome::Reverted => "reverted".to_owned(),
     };
-    println!("{BOLD}{} {verdict}{BOLD:#} at {}", Untrusted(&report.name).lines(), date(report.time));
+    println!("{BOLD}{} {verdict}{BOLD:#} at {}", Untrusted(&report.name).multiline(), date(report.time));
     let line = |style, label: &str, text: &str| {
-        println!("  {style}{label:9}{style:#}{}", hanging(&Untrusted(&text).lines(), INDENT))
+        println!("  {style}{label:9}{style:#}{}", hanging(&Untrusted(&text).multiline(), INDENT))
     };
     if report.published {
         line(DIM, "setup", &format!("published as workflow {} of account {}", report.workflow, report.account));

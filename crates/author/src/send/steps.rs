@@ -324,7 +324,9 @@ mod tests {
     #[tokio::test]
     async fn an_upload_beyond_the_endpoint_s_gas_cap_is_limited_only_by_the_block() {
         let rpc = std::sync::Arc::new(endpoint(|method, _| match method {
-            "eth_getBlockByNumber" => Ok(json!({ "hash": B256::ZERO, "gasLimit": U64::from(60_000_000) })),
+            "eth_getBlockByNumber" => Ok(
+                json!({ "number": "0x1", "hash": B256::ZERO, "timestamp": "0x1", "gasLimit": U64::from(60_000_000) }),
+            ),
             "eth_call" => Ok(json!(B256::from(U256::from(GLAMSTERDAM.0)))),
             "eth_estimateGas" => Err(revert(&DeploymentFailed::SELECTOR)),
             _ => Ok(json!("0x1")),

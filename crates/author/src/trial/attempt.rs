@@ -92,8 +92,8 @@ pub(super) async fn dry_run_with_policy(
     {
         problems = vec![
             Code::NotTried
-                .error(Untrusted(&failed.message).lines())
-                .remedy(Join::Sentence, Untrusted(&failed.advice).lines()),
+                .error(Untrusted(&failed.message).multiline())
+                .remedy(Join::Sentence, Untrusted(&failed.advice).multiline()),
         ];
         is_incomplete = true;
     }
@@ -138,7 +138,7 @@ pub(super) async fn dry_run_with_policy(
         // A feed's current value may be handled already.
         tells: (conclusive || is_owed) && found.options().feed_triggers.is_empty(),
         warnings: rendered(&warnings),
-        watching: report.watching.iter().map(|line| Untrusted(&line).lines()).collect(),
+        watching: report.watching.iter().map(|line| Untrusted(&line).multiline()).collect(),
         has_broken_condition: report.triggers.iter().any(|trigger| trigger.is_broken),
     };
     let run_wei = report.cost.map(|cost| cost.run_wei);

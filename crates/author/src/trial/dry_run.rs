@@ -41,7 +41,7 @@ impl DryRun {
     pub(crate) fn problems(&self) -> Vec<Diagnostic> {
         let mut problems = Vec::new();
         if let Some(problem) = &self.report.problem {
-            let message = Untrusted(&problem.message).lines();
+            let message = Untrusted(&problem.message).multiline();
             problems.push(match problem.line {
                 Some(line) => {
                     Code::ScriptFails.error(format!("a run fails in line {line}: {message}")).with("line", line)
@@ -52,7 +52,7 @@ impl DryRun {
         let breach = self.report.policy.as_ref().and_then(|verdict| verdict.breach.as_deref());
         if let Some(breach) = breach {
             let refused =
-                self.refusal.error(format!("the policy refuses a run's calls: {}", Untrusted(&breach).lines()));
+                self.refusal.error(format!("the policy refuses a run's calls: {}", Untrusted(&breach).multiline()));
             let remedy = "Correct [policy] in the manifest, and publish";
             problems.push(match self.refuser {
                 None => refused.remedy(Join::Line, remedy),
@@ -62,7 +62,7 @@ impl DryRun {
         }
         if let Some(trial) = self.report.trial.as_ref().filter(|trial| trial.works == Some(false)) {
             let code = if breach.is_some() { Code::Reverts } else { self.refusal };
-            problems.push(code.error(Untrusted(&trial.explanation).lines()));
+            problems.push(code.error(Untrusted(&trial.explanation).multiline()));
         }
         problems
     }

@@ -351,7 +351,7 @@ mod tests {
             let limits = Limits::default();
             let wall = Duration::ZERO;
             let outcome = Outcome::Threw { message: message.into(), line: Some(1) };
-            let args = serde_json::Map::from_iter([("floor".to_owned(), "much".into())]);
+            let args = serde_json::Map::new();
             explain(&outcome, &Facts { code, args: &args, limits: &limits, wall, reads: &[], notes: &[] })
                 .unwrap()
                 .advice

@@ -42,14 +42,14 @@ pub(crate) fn columns(outcome: &Outcome, line: &str) -> Option<Range<usize>> {
 
 /// Columns in characters for columns in bytes.
 #[must_use]
-pub(crate) fn in_characters(line: &str, bytes: &Range<usize>) -> Option<Range<usize>> {
+fn in_characters(line: &str, bytes: &Range<usize>) -> Option<Range<usize>> {
     let before = |end: usize| line.get(..end).map(|text| text.chars().count());
     Some(before(bytes.start)?..before(bytes.end)?)
 }
 
 /// Whether a name can contain the character.
 #[must_use]
-pub(crate) fn is_word_char(c: char) -> bool {
+fn is_word_char(c: char) -> bool {
     c.is_alphanumeric() || c == '_' || c == '$'
 }
 

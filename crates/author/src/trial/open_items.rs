@@ -55,7 +55,7 @@ pub(crate) struct OpenItems {
 pub(crate) enum Unnamed {
     #[error("The items cannot be named, because the script could not return that list again")]
     NotReturned,
-    #[error("The items cannot be named, because the search for them failed ({})", Untrusted(&brief_cause(.0)).lines())]
+    #[error("The items cannot be named, because the search for them failed ({})", Untrusted(&brief_cause(.0)).multiline())]
     Failed(#[from] anyhow::Error),
 }
 
@@ -178,7 +178,7 @@ impl Notice {
         };
         let OpenRuns { runs, failure } = match read {
             Either::Left((Ok(open), _)) => open,
-            Either::Left((Err(error), _)) => return unknown(Untrusted(&with_causes(&error)).lines()),
+            Either::Left((Err(error), _)) => return unknown(Untrusted(&with_causes(&error)).multiline()),
             Either::Right(_) => return unknown(format!("the search took longer than {} seconds", PATIENCE.as_secs())),
         };
         let describe = |run: &Run| {

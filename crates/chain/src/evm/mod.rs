@@ -58,7 +58,6 @@ use super::slow::Slow;
 use super::state_calls::as_call;
 use super::{Anchor, Answer, Request, RpcError};
 
-use crate::at;
 use crate::config::{CallsAt, EvmConfig};
 pub use layouts::Sender;
 pub use support::OwnCalls;
@@ -467,8 +466,7 @@ impl Evm {
         };
         let mut header = self.headers.get(pinned.hash);
         let time = header.as_ref().and_then(|header| Block::read(header.json.get())).map(|block| block.timestamp);
-        let by_hash = Request::header(at(pinned.hash));
-        let by_hash = header.is_none().then(|| by_hash.anchored(Anchor::Hash(pinned.hash)));
+        let by_hash = header.is_none().then(|| Request::anchored_header(pinned.hash));
         let probe = self.fork.probe_if_needed(pinned.hash, time, self.pins.has(pinned));
         let is_probed = probe.is_some();
         let keys = pinned.recent.at(pinned.number);

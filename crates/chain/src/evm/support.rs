@@ -36,7 +36,7 @@ impl Evm {
         block: B256,
     ) -> Result<OwnCalls, RpcError> {
         let shape = |cause: &str| RpcError::shape(self.chain, cause);
-        let header = ask(Request::header(at(block)).anchored(Anchor::Hash(block))).await?;
+        let header = ask(Request::anchored_header(block)).await?;
         let header = &Block::read(header.get()).ok_or_else(|| shape("the header is missing fields that calls need"))?;
         let client = detect_client(&self.source(endpoints), block)
             .await

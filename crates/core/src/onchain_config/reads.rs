@@ -2,11 +2,11 @@
 
 use alloy::primitives::{Address, B256};
 use alloy::sol_types::SolCall;
-use ditto_chain::{Anchor, Header, Request, Rpc, RpcError, at};
+use ditto_chain::{Header, Request, Rpc, RpcError};
 
 /// The header of a block, from an endpoint that has it.
 pub(super) async fn header(rpc: &Rpc, hash: B256) -> Result<Header, RpcError> {
-    rpc.ask_for(Request::header(at(hash)).anchored(Anchor::Hash(hash))).await
+    rpc.ask_for(Request::anchored_header(hash)).await
 }
 
 /// A block's Unix time; `None` if the endpoint has dropped the block.

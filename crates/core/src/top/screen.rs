@@ -18,7 +18,7 @@ const DEFAULT_SIZE: (usize, usize) = (100, 30);
 /// A pressed key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Key {
-    /// `q`, Ctrl-C, a termination signal, or a closed terminal.
+    /// `q`, Ctrl-C or a termination signal. A closed terminal ends the process with SIGHUP.
     Quit,
     /// Another key, or a resized terminal: draw again.
     Other,

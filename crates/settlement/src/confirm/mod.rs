@@ -383,7 +383,7 @@ impl Confirm {
     ) -> Result<(), PollError> {
         if let Some(receipt) = receipt {
             counter!("ditto_aggregator_gas_used_total").increment(receipt.gas_used);
-            counter!("ditto_aggregator_fees_gwei_total").increment(receipt.fee_gwei());
+            counter!("ditto_aggregator_fees_gwei_total").increment(receipt.gas_fee_gwei());
             Costs::of(receipt, self.contracts.entry_point).count(self.rpc.chain());
             crate::tx::costs::count_service_fee(receipt, self.contracts.entry_point, self.rpc.chain());
         }

@@ -109,7 +109,10 @@ impl EpochReader<'_> {
         let block = log.block_number;
         let transaction = batched(&self.reader.chain, Request::transaction(log.transaction_hash)).await?;
         let header: Header = batched(&self.reader.chain, Request::block(block)).await?;
-        let max_pay = U256::from(header.base_fee()).saturating_mul(U256::from(max_gas)).saturating_to();
+        let base_fee = header
+            .base_fee_per_gas
+            .ok_or_else(|| RpcError::shape(self.reader.chain.rpc().chain(), "a header has no base fee"))?;
+        let max_pay = U256::from(base_fee).saturating_mul(U256::from(max_gas)).saturating_to();
         Ok(FetchedCertificate { event, block, transaction, max_pay })
     }
 

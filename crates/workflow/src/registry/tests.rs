@@ -59,6 +59,11 @@ struct Chain {
 }
 
 impl Chain {
+    fn header(&self, number: u64) -> Value {
+        let quantity = format!("0x{number:x}");
+        json!({ "number": quantity, "hash": self.hash(number), "timestamp": quantity })
+    }
+
     fn hash(&self, number: u64) -> B256 {
         let fork = if number >= self.forks.0 { self.forks.1 } else { 0 };
         keccak256([&number.to_be_bytes()[..], &[fork]].concat())
@@ -74,13 +79,13 @@ impl Chain {
         let result = match request["method"].as_str().unwrap() {
             "eth_chainId" => json!("0x1"),
             "eth_getBlockByNumber" => match number(&params[0]) {
-                asked if asked <= self.head => json!({ "hash": self.hash(asked), "timestamp": format!("0x{asked:x}") }),
+                asked if asked <= self.head => self.header(asked),
                 _ => Value::Null,
             },
             "eth_getBlockByHash" => {
                 let asked: B256 = params[0].as_str().unwrap().parse().unwrap();
                 let found = (0..=self.head).find(|number| self.hash(*number) == asked).unwrap();
-                json!({ "hash": asked, "timestamp": format!("0x{found:x}") })
+                self.header(found)
             }
             "eth_getLogs" => {
                 let (from, to) = (number(&params[0]["fromBlock"]), number(&params[0]["toBlock"]));

@@ -29,7 +29,9 @@ struct Chain {
 impl Script for Chain {
     fn answer(&mut self, method: &str, params: &Value) -> Result<Value, &'static str> {
         Ok(match method {
-            "eth_getBlockByNumber" => json!({ "hash": B256::repeat_byte(1), "baseFeePerGas": "0x1" }),
+            "eth_getBlockByNumber" => {
+                json!({ "number": "0x1", "hash": B256::repeat_byte(1), "timestamp": "0x1", "baseFeePerGas": "0x1" })
+            }
             "eth_call" => json!(Bytes::from(jailedCall::abi_encode_returns(&self.jailed))),
             "eth_estimateGas" if self.refuses => return Err("execution reverted"),
             "eth_estimateGas" => json!("0x5208"),

@@ -9,7 +9,7 @@ use anyhow::Context;
 use clap::Args;
 use ditto_core::address::parse_address;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
-use ditto_evaluator::Code;
+use ditto_evaluator::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
 use serde_json::{Value, json};
 
@@ -21,7 +21,7 @@ use crate::chain::pruning;
 use crate::model::outcome::WithDiagnostics;
 use crate::model::units::{counted, date};
 use crate::system::{PROGRAM, eprintln, println};
-use crate::trial::assessment::Verdict;
+use crate::trial::assessment::{Verdict, is_untried};
 use crate::trial::listing::{Entry, Line, View, entries, executed};
 use crate::trial::sources::Sources;
 
@@ -188,13 +188,15 @@ impl Listed {
 }
 
 /// A workflow's number, its name if it has one, and its state.
-fn heading(line: &Line, verdict: &Verdict) -> String {
+fn heading(line: &Line, verdict: &Verdict, diagnostics: &[Diagnostic]) -> String {
     let style = if line.failing {
         BAD
-    } else if line.state.goes_on() && verdict.is_well() {
-        GOOD
-    } else {
+    } else if !line.state.goes_on() || !verdict.is_well() {
         WARNING
+    } else if is_untried(diagnostics) {
+        DIM
+    } else {
+        GOOD
     };
     let name = line.name.as_deref().filter(|name| !name.is_empty()).map_or_else(String::new, |name| format!(" {name}"));
     format!("{BOLD}{:<6}{name}{BOLD:#} {style}{}{style:#}", line.workflow, verdict.label(line.state, line.failing))
@@ -202,7 +204,7 @@ fn heading(line: &Line, verdict: &Verdict) -> String {
 
 fn show(entry: &Entry) {
     let Entry { line, dates, diagnostics, .. } = entry;
-    println!("\n  {}", heading(line, &entry.verdict));
+    println!("\n  {}", heading(line, &entry.verdict, diagnostics));
     println!("         {}", hanging(&line.triggers.join(", and "), 9));
     if let Some(next) = line.next {
         println!("         next {}", dates.in_words(next));
@@ -294,7 +296,7 @@ mod tests {
     fn a_workflow_without_a_name_has_no_gap_for_it() {
         let plain = |name: Option<&str>| {
             let line = Line { name: name.map(str::to_owned), ..line(State::Active, None) };
-            anstream::adapter::strip_str(&heading(&line, &Verdict::Waiting)).to_string()
+            anstream::adapter::strip_str(&heading(&line, &Verdict::Waiting, &[])).to_string()
         };
         assert_eq!(plain(Some("top-up")), "1      top-up active");
         assert_eq!([None, Some("")].map(plain), ["1      active", "1      active"]);

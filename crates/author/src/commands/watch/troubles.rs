@@ -106,7 +106,10 @@ async fn feed_trouble(options: &WatchOptions, status: &WorkflowStatus) -> Option
     match operator::report(url, status.found.id).await {
         Ok(report) => {
             let runs = operator::Report { failing_checks: Vec::new(), ..report };
-            runs.problems().pop().map(|problem| (Kind::Missed, format!("does not run: {problem}")))
+            runs.problems()
+                .into_iter()
+                .find(Diagnostic::is_error)
+                .map(|problem| (Kind::Missed, format!("does not run: {problem}")))
         }
         Err(error) => Some((Kind::Blind, format!("cannot be checked: {}", with_causes(&error)))),
     }

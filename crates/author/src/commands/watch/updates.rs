@@ -13,7 +13,8 @@ pub(super) async fn prediction(network: &Network, found: &Found, update: &Announ
     let version = update.version;
     match Box::pin(followers::preview(network, found, update.from, nodes)).await {
         Ok(tried) => {
-            let problems: String = tried.problems.iter().map(|problem| format!("\n{problem}")).collect();
+            let problems: String =
+                tried.problems.iter().chain(&tried.warnings).map(|problem| format!("\n{problem}")).collect();
             format!("\nVersion {version} was tried: {}{problems}", tried.in_words())
         }
         Err(error) => format!("\nVersion {version} could not be tried: {}", with_causes(&error)),

@@ -14,8 +14,8 @@ use crate::trial::overdue::Overdue;
 pub(super) fn decide(status: &[Diagnostic], facts: Facts) -> Assessment {
     let findings = findings(&facts);
     let predicted = facts.predicted().to_vec();
-    let all = Vec::from_iter(status.iter().chain(&findings).chain(&predicted).chain(&facts.reported));
-    let verdict = verdict(&facts, &all);
+    let all = Vec::from_iter(status.iter().chain(&findings).chain(&predicted));
+    let verdict = verdict(&facts, &Vec::from_iter(all.iter().copied().chain(&facts.reported)));
     // Operators that follow other rules may not owe the run.
     let late = owed_run(&facts).filter(|owed| owed.is_late == Ok(true) && facts.unsupported.is_none());
     let overdue = late.map(|owed| Overdue {

@@ -55,16 +55,16 @@ impl<'a> Loader<'a> {
         let Self { scope, status, .. } = *self;
         let network = scope.network;
         self.facts.background.extend(last_revert(status));
+        let workflow = status.found.for_operators();
+        self.facts.feeds = FeedStatus::read_all(&workflow, network.rpc.chain(), network.operator.as_deref()).await;
         let unsupported = Unsupported::find(&network.rpc, &network.contracts, &network.block).await?;
         self.facts.unsupported = unsupported.map(|unsupported| unsupported.diagnostic(network.schedule));
         if unsupported == Some(Unsupported::Contracts) {
             return Ok(());
         }
-        let workflow = status.found.for_operators();
         self.facts.background.extend(old_state::check(network, &workflow).await);
         let unchosen = wait::not_chosen(&workflow, network.rpc.chain());
         self.facts.background.extend(unchosen.map(|found| found.prefixed("publish it again, because ")));
-        self.facts.feeds = FeedStatus::read_all(&workflow, network.rpc.chain(), network.operator.as_deref()).await;
         // The other checks are still useful if it is unknown whether a run is due.
         let due = self.read_due_run().await.unwrap_or_else(|failed| {
             self.facts.unknown_due = Some(failed);

@@ -51,7 +51,7 @@ pub(super) async fn try_update(
 
     let present = following::policies(rpc, contracts.registry, &terms, version, block).await?;
     let updated = FollowedPolicy { curator: update.policy.clone(), follower: terms.within };
-    let Trial { tried, refused } = Trial::make(network, &found, &[], update.code, &updated, &present).await?;
+    let tried = run(network, &found, &[], update.code, &updated).await?;
     // The remedies are for the follower, not for the curator.
     follower.problems = Vec::from_iter(tried.problems.iter().map(|problem| problem.message.clone()));
     follower.outcome = match judge(&tried) {
@@ -61,7 +61,7 @@ pub(super) async fn try_update(
             compare(&tried, &run(network, &found, &[], &code, &present).await?)
         }
     };
-    if let Some(refused) = refused
+    if let Some(refused) = refused_calls(update.code, &updated, &present)
         && follower.outcome < Outcome::Failing
     {
         follower.problems.push(refused);
@@ -76,41 +76,26 @@ pub(super) async fn try_update(
 /// Tries the curator's version that is in force for a follower at a later time.
 pub(crate) async fn preview(network: &Network, found: &Found, time: u64, nodes: &[RpcFlag]) -> anyhow::Result<Attempt> {
     let later = &Network { block: Block { timestamp: time, ..network.block }, ..network.clone() };
-    let present = published::followed_policy(network, found).await?;
-    let updated = published::followed_policy(later, found).await?;
-    let (present, updated) = present.zip(updated).context("it has no session that follows the curator")?;
-    let code = published::code(later, found).await?;
-    let Trial { tried, refused } = Trial::make(later, found, nodes, &code, &updated, &present).await?;
-    let mut attempt = tried.attempt;
-    attempt.problems.extend(refused);
+    let session = found.session.as_ref().context("it has no session")?;
+    let updated = Found { policy: published::policy_of(later, session.policyHash).await?, ..found.clone() };
+    let policies = published::followed_policy(later, &updated).await?.context("the update's policy cannot be read")?;
+    let code = published::code(later, &updated).await?;
+    let mut attempt = run(later, found, nodes, &code, &policies).await?.attempt;
+    if let Some(present) = published::followed_policy(network, found).await? {
+        attempt.warnings.extend(refused_calls(&code, &policies, &present));
+    }
     Ok(attempt)
 }
 
-/// What an update means for one follower.
-struct Trial {
-    tried: Attempted,
-    /// Names the calls that the update newly allows, and the follower refuses. A later run may make calls that this one did not.
-    refused: Option<String>,
-}
-
-impl Trial {
-    async fn make(
-        network: &Network,
-        found: &Found,
-        nodes: &[RpcFlag],
-        code: &[u8],
-        updated: &FollowedPolicy,
-        present: &FollowedPolicy,
-    ) -> anyhow::Result<Self> {
-        let tried = run(network, found, nodes, code, updated).await?;
-        let rules = Vec::from_iter(updated.newly_refused(&present.curator));
-        let refused = (!rules.is_empty()).then(|| {
-            let mut decoder = Decoder::standard();
-            decoder.learn_code(&String::from_utf8_lossy(code));
-            format!("its own policy refuses any run that makes the newly allowed {}", decoder.rules(&rules))
-        });
-        Ok(Self { tried, refused })
+/// Names the calls that an update newly allows, and the follower refuses. A later run may make calls that a dry run did not.
+fn refused_calls(code: &[u8], updated: &FollowedPolicy, present: &FollowedPolicy) -> Option<String> {
+    let rules = Vec::from_iter(updated.newly_refused(&present.curator));
+    if rules.is_empty() {
+        return None;
     }
+    let mut decoder = Decoder::standard();
+    decoder.learn_code(&String::from_utf8_lossy(code));
+    Some(format!("its own policy refuses any run that makes the newly allowed {}", decoder.rules(&rules)))
 }
 
 async fn run(

@@ -148,7 +148,7 @@ impl Survey {
                 Ok(true) => {}
                 Err(error) => {
                     failed += usize::from(error.chain().any(|cause| cause.is::<RpcError>()));
-                    follower.problems.push(format!("not tried: {}", Untrusted(&with_causes(&error)).lines()));
+                    follower.problems.push(format!("not tried: {}", Untrusted(&with_causes(&error)).multiline()));
                 }
             }
             self.followers.push(follower);

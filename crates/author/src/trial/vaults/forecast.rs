@@ -233,7 +233,7 @@ impl Executors {
             |block: &u64| node.call(node.entry_point, &executorAtCall { blockNumber: U256::from(*block) }, hash);
         let answers = node.chain.rpc().ask_all(blocks.iter().map(request).collect()).await;
         for (block, answer) in blocks.into_iter().zip(answers) {
-            let signer = decoded::<executorAtCall>(node.chain.rpc().chain(), Some(answer))?;
+            let signer = decoded::<executorAtCall>(node.chain.rpc(), Some(answer))?;
             if !signer.is_zero() {
                 return Ok(Some((block, signer)));
             }

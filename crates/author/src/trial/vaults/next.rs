@@ -177,6 +177,8 @@ async fn find_module(registry: &VaultRegistry, account: Address, id: U256) -> Op
 
 #[cfg(test)]
 mod tests {
+    use alloy::primitives::B256;
+
     use super::*;
 
     fn next(data: Vec<u8>) -> Next {

@@ -6,13 +6,13 @@ use std::collections::BTreeSet;
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::{SolCall, SolEvent};
 use anyhow::Context;
-use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowPublished;
 use ditto_chain::{LogFilter, Request, Rpc, RpcError};
 use ditto_executor::contracts::DittoEntryPoint::{
     DittoEntryPointRegisterWorkflow as Registered, getActiveWorkflowsCall, getAmountActiveWorkflowsCall,
 };
 
 use crate::chain::block::Block;
+use crate::chain::index::publication_logs;
 use crate::chain::logs::logs;
 use crate::chain::network::Network;
 use crate::chain::owners;
@@ -63,7 +63,7 @@ pub(crate) async fn vaults(registry: &VaultRegistry, owner: Address) -> anyhow::
 /// When the endpoint does not respond.
 pub(crate) async fn accounts(network: &Network, owner: Address) -> anyhow::Result<Vec<Address>> {
     let Network { rpc, contracts, block, first_block, .. } = network;
-    let filter = LogFilter::new([contracts.registry]).topic([WorkflowPublished::SIGNATURE_HASH]);
+    let filter = publication_logs(contracts.registry);
     let published = logs(rpc, &filter, (*first_block, block.number), MAX_REQUESTS).await;
     let published = published.context("the endpoint does not return the registry's events")?;
     let account = |log: &alloy::rpc::types::Log| log.topics().get(2).map(|topic| Address::from_word(*topic));
