@@ -26,7 +26,7 @@ use std::pin::pin;
 use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, B256, Bytes};
+use alloy::primitives::{Address, Bytes};
 use ditto_chain::{Batcher, ChainConfig, ContractsConfig};
 pub use ditto_evaluator::Unknown;
 use ditto_evaluator::{NotDue, Owed, Stop};
@@ -170,11 +170,6 @@ impl Occurrences {
     /// Adds a workflow to the result of the next [`Self::take_with_parts`].
     pub(crate) fn wake_with_parts(&self, workflow: WorkflowId) {
         self.executions.add_with_parts(workflow);
-    }
-
-    /// Whether the index of executions has finished with this pin.
-    pub(crate) fn index_has_reached(&self, pin: B256) -> bool {
-        self.executions.has_reached(pin)
     }
 
     /// How often the index of executions has lost blocks since the start; `None` until it has reached a pin.

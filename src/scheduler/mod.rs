@@ -276,14 +276,10 @@ impl Reserved {
         };
         if context.end.within(refresh).await == Some(true) && !context.gate.is_void() {
             // The index of executions has usually reached the pin by now, so a run continues in this slot already.
-            let has_all_parts = occurrences.index_has_reached(context.head.hash);
             pass.agenda().wake_with_successors(occurrences.take_with_parts());
             pass.visit().await;
-            // Otherwise a run that continues in the next slot would look like a wrong sleeper.
-            if has_all_parts {
-                let sleepers = pass.agenda().recheck(scheduler.config.recheck, slot.now());
-                pass.apply(sleepers).await;
-            }
+            let sleepers = pass.agenda().recheck(scheduler.config.recheck, slot.now());
+            pass.apply(sleepers).await;
         }
         pass.report(chains.iter().filter_map(Refresh::change_source).collect());
     }
@@ -301,6 +297,10 @@ impl Reserved {
         for (age, plan) in plans.iter().enumerate().rev() {
             for (workflow, hint) in plan.hints.take() {
                 if let Hint::Overslept(sleep) = hint {
+                    // The index of executions was still behind that plan's pin. It has found the run's last operation since.
+                    if changes.woken.contains(&workflow.id) {
+                        continue;
+                    }
                     tracing::error!(
                         workflow = workflow.id,
                         slot = plan.slot,

@@ -149,7 +149,7 @@ mod tests {
         let failed =
             |reason: &str| refusal_in_words(&FailedOp { opIndex: U256::ZERO, reason: reason.into() }.abi_encode());
         assert!(failed("AA21 didn't pay prefund").unwrap().starts_with("AA21 didn't pay prefund: the account's"));
-        assert_eq!(failed("new\ncode").unwrap(), "newcode");
+        assert_eq!(failed("new\ncode").unwrap(), "new code");
         assert!(refused(vec![1, 2]).contains("0x0102"));
         assert_eq!((refusal_in_words(&[1, 2, 3, 4]), refusal_in_words(&[])), (None, None));
         let selector = &alloy::primitives::keccak256("FailedCall()")[..4];

@@ -197,11 +197,6 @@ impl Executions {
         });
     }
 
-    /// Whether the index has finished with this pin.
-    pub(crate) fn has_reached(&self, pin: B256) -> bool {
-        self.index.borrow().finished.is_some_and(|finished| finished.hash == pin)
-    }
-
     /// How often the index has lost blocks; `None` until it has finished with its first pin.
     pub(crate) fn gaps(&self) -> Option<u64> {
         let index = self.index.borrow();

@@ -12,10 +12,17 @@ pub(crate) const TIMEOUT: Duration = Duration::from_secs(5);
 /// Most characters that are shown of an operator's refusal.
 const MAX_REASON: usize = 300;
 
+/// Whether an error quotes the response's body.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ErrorBody {
+    Show,
+    /// An API may repeat its key there.
+    Hide,
+}
+
 impl Endpoint {
-    /// Sends a request, and returns the answer's text. An error includes the response's body only with `quotes_refusal`,
-    /// because an API may repeat its key there.
-    pub(crate) async fn text(&self, body: Option<String>, quotes_refusal: bool) -> anyhow::Result<String> {
+    /// Sends a request, and returns the answer's text.
+    pub(crate) async fn text(&self, body: Option<String>, error_body: ErrorBody) -> anyhow::Result<String> {
         let host = self.origin();
         let Response { status, body } = self.send(body).await?;
         let body = body.with_context(|| format!("{host} answers with more than {MAX_BODY} bytes"))?;
@@ -24,7 +31,7 @@ impl Endpoint {
             return text.ok().with_context(|| format!("{host} answers with something other than text"));
         }
         let reason = Untrusted(text.unwrap_or_default().trim()).shortened(MAX_REASON);
-        if quotes_refusal && !reason.is_empty() {
+        if error_body == ErrorBody::Show && !reason.is_empty() {
             bail!("{host} answers {status}: {reason}");
         }
         bail!("{host} answers {status}")
@@ -41,19 +48,19 @@ impl Operator {
     }
 
     pub(crate) async fn held(&self) -> anyhow::Result<Held> {
-        let text = self.0.text(None, true).await.context("--operator")?;
+        let text = self.0.text(None, ErrorBody::Show).await.context("--operator")?;
         serde_json::from_str(&text)
             .ok()
             .context("--operator: it answers something else; is it an operator's `authors.listen`?")
     }
 
-    /// The verified value for the operator's last slot.
+    /// The verified value for the operator's last slot, or why it has none. It fails if the operator does not answer.
     pub(crate) async fn current(&self, feed: Feed<'_>, chain_id: u64) -> anyhow::Result<Result<Value, Missing>> {
         Ok(only(self.held().await?.current.iter().filter_map(|bytes| feed.verify(chain_id, bytes).ok())))
     }
 
     pub(crate) async fn deliver(&self, value: &Value) -> anyhow::Result<()> {
-        self.0.text(Some(value.bytes.to_string()), true).await.map(drop).context("--operator")
+        self.0.text(Some(value.bytes.to_string()), ErrorBody::Show).await.map(drop).context("--operator")
     }
 }
 

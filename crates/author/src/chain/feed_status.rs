@@ -15,10 +15,19 @@ use crate::model::units::date;
 pub(crate) struct FeedStatus {
     pub name: String,
     pub source: Source,
-    /// `current`, `missing`, `conflict`, or `unknown` without an operator's answer.
-    pub state: &'static str,
+    pub state: FeedState,
     /// The state in words.
     pub detail: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum FeedState {
+    Current,
+    Missing,
+    Conflict,
+    /// No operator has answered.
+    Unknown,
 }
 
 impl FeedStatus {
@@ -32,12 +41,13 @@ impl FeedStatus {
                 Operator::new(url, feed)?.current(feed, chain_id).await
             };
             let (state, detail) = match current.await {
-                Ok(Ok(value)) => ("current", format!("it has a value until {}", date(value.until))),
-                Ok(Err(why @ Missing::None)) => {
-                    ("missing", format!("{why}, so runs are deferred; `workflow feed {}` delivers values", feed.name))
-                }
-                Ok(Err(why @ Missing::Conflict)) => ("conflict", format!("{why}, so runs are deferred")),
-                Err(error) => ("unknown", format!("{error:#}")),
+                Ok(Ok(value)) => (FeedState::Current, format!("it has a value until {}", date(value.until))),
+                Ok(Err(why @ Missing::None)) => (
+                    FeedState::Missing,
+                    format!("{why}, so runs are deferred; `workflow feed {}` delivers values", feed.name),
+                ),
+                Ok(Err(why @ Missing::Conflict)) => (FeedState::Conflict, format!("{why}, so runs are deferred")),
+                Err(error) => (FeedState::Unknown, format!("{error:#}")),
             };
             all.push(Self { name: feed.name.to_owned(), source: feed.source.clone(), state, detail });
         }
@@ -50,6 +60,7 @@ impl FeedStatus {
 
     /// A missing value is a problem only when a run is due, which the operator's report shows.
     pub(crate) fn problem(&self) -> Option<Diagnostic> {
-        (self.state == "conflict").then(|| Code::FeedConflict.error(format!("feed `{}`: {}", self.name, self.detail)))
+        (self.state == FeedState::Conflict)
+            .then(|| Code::FeedConflict.error(format!("feed `{}`: {}", self.name, self.detail)))
     }
 }

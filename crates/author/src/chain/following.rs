@@ -145,7 +145,7 @@ impl Following {
 
     /// Warnings for an owner who is about to follow the curator.
     #[must_use]
-    pub(crate) fn doubts(&self) -> Vec<String> {
+    pub(crate) fn warnings(&self) -> Vec<String> {
         let mut warnings = Vec::from_iter(self.withdrawal());
         if self.notice_seconds < DAY {
             warnings.push(format!(
@@ -278,15 +278,15 @@ mod tests {
         assert!(text[0].contains("version 4 applies from 1970-01-02 00:05:00 UTC"), "{text:?}");
         assert!(following.withdrawal().unwrap().contains("withdrew version 2 at 1970-01-01 00:06:40"));
         let following = Following { withdrawn_at: None, ..following };
-        assert!(following.doubts().is_empty(), "a day, and calls of the owner's own");
-        assert_eq!(Following { any_calls: true, notice_seconds: 1, ..following }.doubts().len(), 2);
+        assert!(following.warnings().is_empty(), "a day, and calls of the owner's own");
+        assert_eq!(Following { any_calls: true, notice_seconds: 1, ..following }.warnings().len(), 2);
     }
 
     #[test]
     fn a_short_notice_is_described_in_its_largest_unit_and_warned_of_in_seconds() {
         let (_, following) = Following::at(&follow(7_200), &[], 0);
         assert!(following.in_words().contains("applies 2 hours after"), "{}", following.in_words());
-        assert!(following.doubts()[0].contains("applies 7200 seconds after"), "{:?}", following.doubts());
+        assert!(following.warnings()[0].contains("applies 7200 seconds after"), "{:?}", following.warnings());
     }
 
     #[test]

@@ -241,7 +241,7 @@ impl History for Before<'_> {
 
     async fn succeeded(&self, account: Address, execution: Occurrence) -> Result<bool, Unknown> {
         let Chains { network, workflow, rules, operations, .. } = self.chains;
-        let has_count = workflow.limit().is_some_and(|limit| limit.count != 0);
+        let has_count = workflow.has_count();
         let for_reverts = suspending_reverts(workflow) + REVERTS;
         let older = operations.len().saturating_sub(if has_count { COUNTED.max(for_reverts) } else { for_reverts });
         let latest = Vec::from_iter(operations[older..].iter().map(|(occurrence, _)| *occurrence));

@@ -12,7 +12,7 @@ use crate::commands::package_copy;
 use crate::commands::placeholders::fill;
 use crate::model::project::MANIFEST;
 use crate::system::{self, PROGRAM, println};
-use crate::trial::hazards::written::STAND_IN;
+use crate::trial::hazards::written::PLACEHOLDER_RECIPIENT;
 
 const WORKFLOW: &str = include_str!("template/workflow.ts");
 const TABLE: &str = include_str!("template/workflow.toml");
@@ -34,7 +34,7 @@ const LOCAL: &str = "[chains.31337]\nrpc = [\"http://127.0.0.1:8545\"]\n\n\
                      # or from the `network.toml` whose path `ditto-devnet --keep` prints.\n\
                      # [chains.31337.contracts]\n# [network]\n";
 
-const STAND_IN_NOTE: &str = "   # put your own address here: nobody has the key of this one";
+const PLACEHOLDER_NOTE: &str = "   # put your own address here: nobody has the key of this one";
 
 #[derive(Args)]
 pub(crate) struct NewOptions {
@@ -60,7 +60,7 @@ pub(crate) fn new(options: &NewOptions) -> anyhow::Result<()> {
     let path = &options.path;
     let network = options.network.as_deref().map(network).transpose()?.unwrap_or_else(Network::local);
     let table = options.recipient.map_or(TABLE.into(), |recipient| {
-        TABLE.replace(STAND_IN_NOTE, "").replace(&STAND_IN.to_string(), &recipient.to_string())
+        TABLE.replace(PLACEHOLDER_NOTE, "").replace(&PLACEHOLDER_RECIPIENT.to_string(), &recipient.to_string())
     });
     make(path, &network, options.account, WORKFLOW, &table, &[])?;
     write(&path.join("workflow.test.ts"), TEST)?;

@@ -12,6 +12,7 @@ use ditto_system::Untrusted;
 use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
 use crate::chain::executions::{Ended, Execution};
+use crate::chain::feed_status::FeedState;
 use crate::chain::grant::GrantStatus;
 use crate::chain::headroom::{Headroom, is_above_transaction_cap};
 use crate::chain::locate::NetworkFlags;
@@ -431,7 +432,7 @@ fn while_waiting(full: &FullStatus) -> Option<String> {
         _ if full.diagnostics.iter().any(is_above_transaction_cap) => {
             (WARNING, "default nodes refuse its transaction at the present fee: see `warning` above")
         }
-        _ if status.feeds.iter().any(|feed| feed.state != "current") => {
+        _ if status.feeds.iter().any(|feed| feed.state != FeedState::Current) => {
             (WARNING, "it runs only with signed values: see `feed` above")
         }
         Some(attempt) if attempt.has_broken_condition => (WARNING, "it does not run while its condition has no value"),

@@ -254,15 +254,15 @@ async fn mistakes(
         Vec::from_iter(broken.map(|error| Code::ScriptFails.error(format!("operators cannot run the code: {error}"))));
     warnings.extend(hazards::find_with_written(project, written).iter().map(|hazard| hazard.diagnostic(project)));
     let mut for_triggers = decoder.clone();
-    let (doubts, of_network, of_triggers, tried) = futures::join!(
-        checks::doubts(network, manifest),
+    let (of_manifest, of_network, of_triggers, tried) = futures::join!(
+        checks::manifest_warnings(network, manifest),
         hazards::chain::check_network(manifest, written, rpc, block, Some(&description.chains)),
         try_triggers(network, project, &mut for_triggers),
         async { if pending_grant { Ok(Findings::default()) } else { dry_run(network, project, &mut decoder).await } }
     );
-    let doubts = doubts?;
+    let of_manifest = of_manifest?;
     let tried = tried?;
-    Ok(Findings { warnings: [warnings, doubts, of_network, of_triggers, tried.warnings].concat(), gas: tried.gas })
+    Ok(Findings { warnings: [warnings, of_manifest, of_network, of_triggers, tried.warnings].concat(), gas: tried.gas })
 }
 
 /// Tries the triggers on the target chain.

@@ -70,7 +70,7 @@ pub(crate) async fn existing(
 }
 
 /// Possible mistakes in the schedule, the targets and the fee.
-pub(crate) async fn doubts(network: &Network, manifest: &Manifest) -> anyhow::Result<Vec<Diagnostic>> {
+pub(crate) async fn manifest_warnings(network: &Network, manifest: &Manifest) -> anyhow::Result<Vec<Diagnostic>> {
     let Network { rpc, block, .. } = network;
     let now = due::now();
     let mut messages = schedule::warnings(manifest);

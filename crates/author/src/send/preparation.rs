@@ -177,7 +177,7 @@ impl Prepared {
         }
         if let Some(follows) = &plan.wanted.follows {
             let changes = follows.changes(&format!("do not publish this, or run `{PROGRAM} cancel`"));
-            warnings.extend(Code::Curator.warnings(changes.into_iter().chain(follows.doubts())));
+            warnings.extend(Code::Curator.warnings(changes.into_iter().chain(follows.warnings())));
         }
         if keys.owner.is_none() && steps.sends_operation && !plan.calls.is_empty() {
             let message = "without the owner's key, it cannot be checked whether the account accepts its operation";
@@ -358,7 +358,7 @@ async fn mistakes(project: &mut Project, network: &Network) -> anyhow::Result<Ve
     if !wrong.is_empty() {
         bail!("{}\n`{PROGRAM} check` shows where", rendered(&wrong).join("\n"));
     }
-    messages.extend(checks::doubts(network, &project.manifest).await?);
+    messages.extend(checks::manifest_warnings(network, &project.manifest).await?);
     messages.extend(hazards::chain::check_project(project, rpc, block).await);
     Ok(messages)
 }

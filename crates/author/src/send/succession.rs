@@ -43,7 +43,7 @@ pub(crate) async fn takeover(
     let is_done = status.state == State::Done;
     let now = network.block.timestamp;
     let mut old = Workflow::new(id, old.workflow.clone(), 0);
-    let has_events = old.events().next().is_some() && old.is_serial();
+    let has_events = old.has_events() && old.is_serial();
     let lost_events = |why: &str| format!("this drops any events that still wait for workflow {id}, because {why}");
     let dropped = |why: &str| has_events.then(|| drops(id, lost_events(why), "Publish this when they are handled"));
     // No edit could keep those of a version that has ended.
@@ -136,7 +136,7 @@ fn open_run_warning(old: &Workflow, due: u64, takeover: Option<Takeover>, pace: 
 fn is_soon_replaced(old: &Workflow, due: u64, pace: &Pace) -> bool {
     let first = pace.slot_from(due) + 1;
     let last = pace.slot_from(due + SHORTEST_DAY).saturating_sub(2);
-    old.is_scheduled() && old.events().next().is_none() && old.next_due_time(first, last, &pace.schedule).is_some()
+    old.is_scheduled() && !old.has_events() && old.next_due_time(first, last, &pace.schedule).is_some()
 }
 
 /// Refuses an edit that could repeat a payment.

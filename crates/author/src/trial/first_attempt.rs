@@ -91,7 +91,7 @@ pub(crate) async fn first_attempt<A: Attempts>(
 ) -> anyhow::Result<FirstAttempt> {
     let Chains { network, workflow, slot: present, .. } = version.chains;
     // A condition alone is checked again in every slot.
-    if !workflow.is_scheduled() && workflow.events().next().is_none() {
+    if !workflow.is_scheduled() && !workflow.has_events() {
         return Ok(FirstAttempt::Undecided);
     }
     // A scheduled time stays closed in an edit. Waiting events get an attempt of the new version.

@@ -45,29 +45,31 @@ impl<'a> Payer<'a> {
                 Some(token) => optional(rpc.call(*token, &balanceOfCall { account }, block).await),
                 None => rpc.balance(account, at(block)).await.map(Some),
             };
-            let has = match balance {
-                Ok(has) => has,
+            let balance = match balance {
+                Ok(Some(balance)) => balance,
+                // The contract is no token.
+                Ok(None) => continue,
                 Err(error) => {
                     outcome = Err(error);
                     continue;
                 }
             };
             // Without an amount per run, the script chooses how much to take.
-            let available = |grant: &GrantStatus| if grant.per_run.is_zero() { grant.left } else { grant.per_run };
-            let granted = grant.filter(|grant| grant.token == *token).map(available);
+            let per_run = |grant: &GrantStatus| if grant.per_run.is_zero() { grant.left } else { grant.per_run };
+            let granted = grant.filter(|grant| grant.token == *token).map(per_run);
             let for_gas = if token.is_none() { for_gas } else { U256::ZERO };
-            let after = if for_gas.is_zero() || has == Some(U256::ZERO) { "" } else { " after paying for gas" };
-            let has = has.map(|has| has.saturating_sub(for_gas));
+            let available = balance.saturating_sub(for_gas).saturating_add(granted.unwrap_or_default());
+            if available >= *needed {
+                continue;
+            }
             let holder = if granted.is_some() {
                 "with what a run takes from the wallet, the account has"
             } else {
                 "the account has"
             };
-            if let Some(has) = has.map(|has| has.saturating_add(granted.unwrap_or_default())).filter(|has| has < needed)
-            {
-                let [needed, has] = [*needed, has].map(|amount| sentence::amount(*token, amount, units));
-                return Ok(Some(format!("{needed}, and {holder} only {has}{after}")));
-            }
+            let after = if for_gas.is_zero() || balance.is_zero() { "" } else { " after paying for gas" };
+            let [needed, available] = [*needed, available].map(|amount| sentence::amount(*token, amount, units));
+            return Ok(Some(format!("{needed}, and {holder} only {available}{after}")));
         }
         outcome
     }

@@ -372,7 +372,7 @@ fn show_plain_calls(
 
 fn longest_wait(subject: &Subject) -> Option<String> {
     let workflow = &subject.workflow;
-    let has_events = workflow.events().next().is_some() && workflow.is_serial();
+    let has_events = workflow.has_events() && workflow.is_serial();
     let waits = has_events && waits_long(workflow);
     waits.then(|| {
         format!("its events wait for its other triggers and its `interval`, for at most {LONGEST_WAIT_DAYS} days")

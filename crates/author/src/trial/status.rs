@@ -309,7 +309,7 @@ async fn example_run(
     let mut tried =
         attempt::dry_run(ScriptRun { network, nodes, found: &status.found, code, slot: None, owed: None }).await?;
     let works = tried.attempt.works;
-    let has_events = status.found.for_operators().events().next().is_some();
+    let has_events = status.found.for_operators().has_events();
     let is_replay = !tried.attempt.has_failed_read()
         && has_events
         && !assessment.is_expected

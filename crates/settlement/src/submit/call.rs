@@ -233,7 +233,7 @@ mod tests {
 
     #[test]
     fn a_batch_that_executes_nothing_shows_its_operations_error() {
-        let failed = EntryPoint::FailedOp { opIndex: Default::default(), reason: "AA22 expired\n".into() };
+        let failed = EntryPoint::FailedOp { opIndex: Default::default(), reason: "AA22\nexpired".into() };
         let nothing = Center::NothingExecuted { consent: FixedBytes::ZERO, reason: failed.abi_encode().into() };
         assert_eq!(reason(&nothing.abi_encode()), "NothingExecuted: AA22 expired");
     }

@@ -91,7 +91,7 @@ impl Workflow {
     #[must_use]
     pub fn publication(&self) -> Publication {
         let overlap = self.options.as_ref().is_ok_and(|options| options.overlap);
-        let has_events = self.events().next().is_some();
+        let has_events = self.has_events();
         let has_discards = has_events || self.keeps_state() || self.has_crossing();
         Publication {
             id: self.id,
@@ -255,6 +255,17 @@ impl Workflow {
             Trigger::Limit(limit) => Some(*limit),
             _ => None,
         })
+    }
+
+    /// Whether it ends after a number of runs.
+    #[must_use]
+    pub fn has_count(&self) -> bool {
+        self.limit().is_some_and(|limit| limit.count != 0)
+    }
+
+    #[must_use]
+    pub fn has_events(&self) -> bool {
+        self.events().next().is_some()
     }
 
     /// Its event triggers, with their indices.

@@ -33,7 +33,7 @@ impl Workflow {
         let first = old.first_due_time(pace);
         // A run that only conditions or feeds began may have several operations, and the new version must finish it instead
         // of beginning it again.
-        let is_polled = |workflow: &Self| !workflow.is_scheduled() && workflow.events().next().is_none();
+        let is_polled = |workflow: &Self| !workflow.is_scheduled() && !workflow.has_events();
         if is_polled(self) && is_polled(old) {
             return Some(Takeover { due_since: Some(schedule.start_seconds(first)), events_since: None });
         }
@@ -49,7 +49,7 @@ impl Workflow {
         };
         // Nothing is owed for the time outside a workflow's validity.
         let is_running = old.valid_after <= now && (old.valid_until == 0 || now <= old.valid_until);
-        let has_events = self.events().next().is_some() && old.events().next().is_some();
+        let has_events = self.has_events() && old.has_events();
         let takeover = Takeover {
             due_since: due_since.map(|slot| schedule.start_seconds(slot)),
             events_since: has_events.then(|| events_start(old)),

@@ -105,7 +105,7 @@ impl Timeline {
         }
         let latest = self.due_times(version, 0, present, 1)?;
         Ok(!version.has_due_times
-            || latest.iter().any(|slot| !stands_alone(&version.workflow, &self.pace, *slot, None)))
+            || latest.iter().any(|slot| !gets_own_run(&version.workflow, &self.pace, *slot, None)))
     }
 
     fn first_slot(&self, version: &Version) -> Result<Slot, Unknown> {
@@ -125,7 +125,7 @@ impl Timeline {
 fn has_own_due_times(workflow: &Workflow) -> bool {
     workflow.is_scheduled()
         && !workflow.publication().overlap
-        && workflow.events().next().is_none()
+        && !workflow.has_events()
         && workflow.feed_triggers().next().is_none()
 }
 
@@ -142,7 +142,7 @@ pub(super) fn is_due_by_clock(workflow: &Workflow) -> bool {
 /// and the owner's payment would be the second. Past values of feeds are not kept, so their list cannot be made again.
 pub(super) fn leaves_items_to_owner(workflow: &Workflow) -> bool {
     has_own_due_times(workflow)
-        && workflow.limit().is_none_or(|limit| limit.count == 0)
+        && !workflow.has_count()
         && workflow.options.as_ref().is_ok_and(|options| !options.state)
         && !workflow.has_crossing()
         && !workflow.uses_feeds()
@@ -150,7 +150,7 @@ pub(super) fn leaves_items_to_owner(workflow: &Workflow) -> bool {
 
 /// Whether `interval` lets a due time have a run of its own: the `last` operation is long enough ago, and the next due time
 /// would not make up for it.
-pub(super) fn stands_alone(workflow: &Workflow, pace: &Pace, slot: Slot, last: Option<Slot>) -> bool {
+pub(super) fn gets_own_run(workflow: &Workflow, pace: &Pace, slot: Slot, last: Option<Slot>) -> bool {
     let Pace { schedule, attempt_every, .. } = pace;
     let due = schedule.start_seconds(slot);
     let rested = pace.slot_from(interval_end(workflow, Some(due)));
@@ -246,10 +246,10 @@ mod tests {
         }));
 
         let second = 33 * HOUR;
-        assert!(stands_alone(&daily, &pace, second, Some(second - 1)));
-        assert!(stands_alone(&limited(0, 20 * HOUR), &pace, second, Some(NINE.slot)));
-        assert!(!stands_alone(&limited(0, 20 * HOUR), &pace, second, Some(20 * HOUR)));
-        assert!(!stands_alone(&limited(0, 48 * HOUR), &pace, second, None));
+        assert!(gets_own_run(&daily, &pace, second, Some(second - 1)));
+        assert!(gets_own_run(&limited(0, 20 * HOUR), &pace, second, Some(NINE.slot)));
+        assert!(!gets_own_run(&limited(0, 20 * HOUR), &pace, second, Some(20 * HOUR)));
+        assert!(!gets_own_run(&limited(0, 48 * HOUR), &pace, second, None));
     }
 
     #[test]

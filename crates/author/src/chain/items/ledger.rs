@@ -11,7 +11,7 @@ use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_sandbox_api::Call;
 
-use super::deadlines::{Deadline, Preceding, Timeline, stands_alone};
+use super::deadlines::{Deadline, Preceding, Timeline, gets_own_run};
 use super::lineage::{Lineage, Sheet, beginnings};
 use super::nonces::Nonces;
 use super::operations::{self, Logged};
@@ -66,18 +66,9 @@ impl Ledger {
         let oldest = logged.iter().map(|one| one.occurrence.workflow).fold(oldest, WorkflowId::min);
         ledger.sheets = ledger.lineage.read_lists(network, oldest).await?;
         let due_times = logged.iter().filter_map(|one| Some(one.part.as_ref()?.due));
-        let mut first_due = due_times.fold(before.map_or(0, |before| before.slot + 1), Slot::min);
-        // Runs up to the last operation without logs cannot be judged, and are left out.
-        if let Some(gap) = logged.iter().rfind(|one| ledger.lacks_logs(one)).map(|one| one.occurrence.slot) {
-            ledger.is_incomplete = true;
-            let is_affected = |one: &Logged| one.part.as_ref().map_or(one.occurrence.slot, |part| part.first) <= gap;
-            let last = logged.iter().rfind(|one| is_affected(one)).map_or(gap, |one| one.occurrence.slot);
-            logged.retain(|one| !is_affected(one));
-            // That run may have kept later due times open.
-            let ends = ledger.lineage.versions.values().map(|version| last_chance(&rules, version, last));
-            first_due = ends.fold(last, Slot::max) + 1;
-        }
-        let versions = Box::pin(ledger.lineage.with_dates(network, found, &pace, oldest)).await?;
+        let oldest_due = due_times.fold(before.map_or(0, |before| before.slot + 1), Slot::min);
+        let first_due = ledger.drop_runs_without_logs(&rules, &mut logged).unwrap_or(oldest_due);
+        let versions = Box::pin(ledger.lineage.read_dated_versions(network, found, &pace, oldest)).await?;
         let timeline = Timeline { rules, pace, versions };
         let now = network.block.timestamp;
         let begun = ledger.add_runs(&timeline, &logged, now);
@@ -91,6 +82,21 @@ impl Ledger {
         ledger.is_incomplete |= ledger.runs.iter().any(|run| run.stage == Stage::Unknown);
         nonces.read(network, &mut ledger.runs).await?;
         Ok(ledger)
+    }
+
+    /// Leaves out the runs up to the last operation without logs, which cannot be judged. If there is one, returns the first
+    /// due time that can.
+    fn drop_runs_without_logs(&mut self, rules: &NetworkConfig, logged: &mut Vec<Logged>) -> Option<Slot> {
+        let gap = logged.iter().rfind(|operation| self.lacks_logs(operation))?.occurrence.slot;
+        self.is_incomplete = true;
+        let is_affected =
+            |operation: &Logged| operation.part.as_ref().map_or(operation.occurrence.slot, |part| part.first) <= gap;
+        let last =
+            logged.iter().rfind(|operation| is_affected(operation)).map_or(gap, |operation| operation.occurrence.slot);
+        logged.retain(|operation| !is_affected(operation));
+        // That run may have kept later due times open.
+        let ends = self.lineage.versions.values().map(|version| last_chance(rules, version, last));
+        Some(ends.fold(last, Slot::max) + 1)
     }
 
     /// The run that `workflow retry` selects by default: the latest with items, preferably of this version or an earlier one.
@@ -160,7 +166,7 @@ impl Ledger {
         let version = &self.lineage.versions[&logged.occurrence.workflow];
         // A sheet's only operation without a part re-arms its crossing.
         let is_of_sheet = self.sheets.contains_key(&version.id) && !version.has_crossing();
-        let needs_part = version.events().next().is_none() && (is_of_sheet || logged.share.leaves_events());
+        let needs_part = !version.has_events() && (is_of_sheet || logged.share.leaves_events());
         logged.result.is_none() || (needs_part && logged.part.is_none())
     }
 
@@ -252,7 +258,7 @@ impl Ledger {
             let next = due_times.range(slot + 1..).next().map_or(Slot::MAX, |(next, _)| *next);
             let last = self.lineage.operations.iter().map(|(one, _)| one.slot).rfind(|last| *last < slot);
             let is_served = served.contains(&due) || beginnings.range(slot..next).next().is_some();
-            if is_served || !stands_alone(workflow, pace, slot, last) {
+            if is_served || !gets_own_run(workflow, pace, slot, last) {
                 continue;
             }
             let preceding = begun.range(..slot).next_back().map(|(_, run)| *run);
@@ -265,7 +271,10 @@ impl Ledger {
             let has_sheet = self.sheets.contains_key(&run.version);
             run.is_conditional = self.lineage.versions[&run.version].conditions().next().is_some();
             run.needs_script = self.lineage.with_lists.contains(&run.version) && (run.is_conditional || !has_sheet);
-            self.is_incomplete |= due_times.len() >= most && has_sheet && !run.is_conditional;
+            let has_reached_limit = due_times.len() >= most;
+            if has_reached_limit && has_sheet && !run.is_conditional {
+                self.is_incomplete = true;
+            }
             self.runs.push(run);
         }
     }
@@ -276,7 +285,7 @@ impl Ledger {
             let Some(sheet) = self.sheets.get(&run.version) else { continue };
             run.is_sheet = true;
             // With a `count`, operators make up for a missed due time at a later one.
-            let has_count = self.lineage.versions[&run.version].limit().is_some_and(|limit| limit.count != 0);
+            let has_count = self.lineage.versions[&run.version].has_count();
             let is_postponed = has_count && run.rest() == Outcome::Missed;
             if matches!(run.stage, Stage::Handled | Stage::Unknown)
                 || is_postponed

@@ -90,7 +90,7 @@ impl Lineage {
     }
 
     /// The versions from `oldest` on that have deadlines. Events have their own expiry.
-    pub(super) async fn with_dates(
+    pub(super) async fn read_dated_versions(
         &self,
         network: &Network,
         found: &Found,
@@ -99,7 +99,7 @@ impl Lineage {
     ) -> anyhow::Result<Vec<Version>> {
         let mut versions = Vec::new();
         for (&id, workflow) in self.versions.range(oldest..) {
-            if workflow.events().next().is_some() {
+            if workflow.has_events() {
                 continue;
             }
             let mut owes_until = Slot::MAX;
@@ -107,7 +107,7 @@ impl Lineage {
             if has_due_times && self.current == Some(id) {
                 owes_until = session_end(network, found).await?.map_or(Slot::MAX, |end| pace.slot_from(end));
             }
-            if has_due_times && workflow.limit().is_some_and(|limit| limit.count != 0) {
+            if has_due_times && workflow.has_count() {
                 owes_until = owes_until.min(last_counted(network, id).await?);
             }
             // A time that cannot be read gives the affected runs `Stage::Unknown`.

@@ -34,7 +34,7 @@ use self::courier::{Courier, LEAD, Signer, warn};
 use self::dispatch::Dispatcher;
 use self::progress::Recipients;
 use self::store::Store;
-use crate::chain::feed_client::{Operator, TIMEOUT};
+use crate::chain::feed_client::{ErrorBody, Operator, TIMEOUT};
 use crate::chain::feeds::{PERIOD, named, pyth_update, text_of};
 use crate::chain::http::Endpoint;
 use crate::chain::locate::NetworkFlags;
@@ -251,5 +251,5 @@ fn api(url: &str, headers: &[String]) -> anyhow::Result<Endpoint> {
 }
 
 async fn get(api: &Endpoint) -> anyhow::Result<String> {
-    api.text(None, false).await.context("--url")
+    api.text(None, ErrorBody::Hide).await.context("--url")
 }

@@ -77,7 +77,7 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
         decoder.learn_code(&String::from_utf8_lossy(&code));
     }
     let mut ledger = Ledger::read(&network, &found, usize::MAX).await?;
-    let has_events = found.for_operators().events().next().is_some();
+    let has_events = found.for_operators().has_events();
     let asked = options.due.map(|due| slot_start(&network, due.timestamp().unsigned_abs()));
     Box::pin(name_missed_list(&network, &mut ledger, found.id, asked)).await?;
     // A later run of a list may have paid what an earlier one left, so only its owner can choose an earlier run.

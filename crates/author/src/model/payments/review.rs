@@ -49,9 +49,9 @@ impl Review {
     /// `records` are the lines of the file from which the `rows` were read.
     pub(super) fn new(layout: &Layout<'_>, records: &[&Record], rows: Vec<PaidRow>, left_out: Vec<u64>) -> Self {
         let ignored = layout.ignored().filter_map(|column| IgnoredColumn::count(layout, records, column)).collect();
-        let mut doubts = rows.iter().filter_map(PaidRow::id_warning);
-        let mut warnings = Vec::from_iter(doubts.by_ref().take(NAMED_ROWS));
-        let further = doubts.count();
+        let mut of_ids = rows.iter().filter_map(PaidRow::id_warning);
+        let mut warnings = Vec::from_iter(of_ids.by_ref().take(NAMED_ROWS));
+        let further = of_ids.count();
         if further > 0 {
             warnings.push(format!("the same applies to the id in {}", counted(further, "later row")));
         }

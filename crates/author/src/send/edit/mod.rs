@@ -109,7 +109,7 @@ impl Edit<'_> {
 
         // Events have a cursor, and no Safe could sign between the runs of a frequent keeper.
         let is_rare = old.is_rare(&old.workflow);
-        if old.workflow.events().next().is_some() || !(has_sheet || old.has_parts || is_rare) {
+        if old.workflow.has_events() || !(has_sheet || old.has_parts || is_rare) {
             return Ok(review);
         }
         // A new recipient was not paid by the last run, so leaving a run out could drop their first payment.

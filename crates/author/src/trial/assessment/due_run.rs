@@ -100,7 +100,7 @@ impl<'a> DueRun<'a> {
         let schedule = chains.rules.schedule();
         let latest = schedule.slot_at_ms(latest.saturating_mul(1_000)).unwrap_or_default();
         let past = chains.past().await.map_err(|Unknown| FailedRead::LastResult(failed_request(chains)))?;
-        let failed_read = if workflow.events().next().is_some() { FailedRead::Events } else { FailedRead::Triggers };
+        let failed_read = if workflow.has_events() { FailedRead::Events } else { FailedRead::Triggers };
         // An operation that only re-arms a crossing is no run.
         let acting = |decided: Option<Decided>| decided.filter(|decided| !decided.owed.rearms);
         let present = acting(chains.due_now(&past).await.map_err(|Unknown| failed_read(failed_request(chains)))?);

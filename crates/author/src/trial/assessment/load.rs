@@ -210,7 +210,7 @@ impl<'a> Loader<'a> {
     fn explain(&self, problem: Diagnostic, spent: Option<SpentLimit>) -> Diagnostic {
         let block = &self.scope.network.block;
         let workflow = self.status.found.for_operators();
-        let needs_event = !workflow.is_scheduled() && workflow.events().next().is_some() && !workflow.drains_events();
+        let needs_event = !workflow.is_scheduled() && workflow.has_events() && !workflow.drains_events();
         if problem.code == Code::RunLimit && needs_event {
             let remedy = "The other events wait until a later one begins the next run. With `drain_events = true`, they begin it themselves";
             return problem.remedy(Join::Sentence, remedy);

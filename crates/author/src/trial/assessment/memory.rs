@@ -38,7 +38,7 @@ impl Memory {
             *self = Self { last_operation, ..Self::default() };
         }
         let workflow = status.found.for_operators();
-        let has_own_time = workflow.is_scheduled() || workflow.events().next().is_some();
+        let has_own_time = workflow.is_scheduled() || workflow.has_events();
         let Some(due) = due.filter(|due| !has_own_time && !due.has_begun && due.renewal.is_none()) else {
             self.holds_since = None;
             return;

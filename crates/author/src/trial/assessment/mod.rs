@@ -100,7 +100,7 @@ pub(crate) async fn open_run(scope: &Scope<'_>, status: &WorkflowStatus) -> Resu
     let found = &status.found;
     let workflow = found.for_operators();
     // A condition that holds is not lost in an edit.
-    if !workflow.is_scheduled() && workflow.events().next().is_none() {
+    if !workflow.is_scheduled() && !workflow.has_events() {
         return Ok(None);
     }
     let due = Box::pin(DueRun::read(&Scope { patience: 0, ..*scope }, status))

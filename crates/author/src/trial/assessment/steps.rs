@@ -1,7 +1,7 @@
 //! Has the evaluator judge a workflow's declared calls, and adds what its assumed session leaves out: today's spending, and
 //! the funds for gas.
 
-use alloy::primitives::U256;
+use alloy::primitives::{Address, U256};
 use ditto_evaluator::{Code, Diagnostic, Join, Refusal, Severity};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox_api::Call;
@@ -25,7 +25,7 @@ use crate::trial::hazards::size;
 use crate::trial::operation::{self, TrialContext, Tried};
 use crate::trial::policy_check;
 
-/// A script has no calls here, so only the fee of its smallest operation is checked.
+/// The calls that a workflow declares, with the policy that they must pass. A script has none here, so only the fee of its smallest operation is checked.
 pub(super) struct Steps<'a> {
     pub network: &'a Network,
     pub found: &'a Found,
@@ -59,7 +59,6 @@ pub(super) struct Judged {
 impl Steps<'_> {
     pub(super) async fn judge(&self, depth: Depth) -> Result<Judged, FailedRead> {
         let Self { network, found, policy, calls, decoder } = *self;
-        let Network { rpc, block, .. } = network;
         let single =
             |problem: Option<Diagnostic>| Ok(Judged { problems: Vec::from_iter(problem), ..Judged::default() });
         if let Err(breach) = policy.check(calls, &[]) {
@@ -67,9 +66,8 @@ impl Steps<'_> {
         }
         let session = SessionId::from(&found.workflow);
         let permissions = Permissions::read(network, session, decoder.clone()).await?;
-        let session_calls = calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
-        let least_prefund = found.prefund(block, cost::LEAST_CALL_GAS, &[]);
-        let at_least = permissions.refusal(session_calls.clone(), Some(least_prefund));
+        let least_prefund = found.prefund(&network.block, cost::LEAST_CALL_GAS, &[]);
+        let at_least = permissions.refusal(self.session_calls(), Some(least_prefund));
         if let Some(message) = at_least.on_any_day {
             return single(Some(Code::OutOfLimits.error(message)));
         }
@@ -79,7 +77,13 @@ impl Steps<'_> {
         if depth == Depth::Today {
             return Ok(Judged { problems: Vec::from_iter(at_least.today), spent: at_least.spent, ..Judged::default() });
         }
+        self.simulate(&permissions, least_prefund).await
+    }
 
+    /// Evaluates the calls as operators do, and checks the resulting operation against the session's limits.
+    async fn simulate(&self, permissions: &Permissions, least_prefund: U256) -> Result<Judged, FailedRead> {
+        let Self { network, found, policy, calls, .. } = *self;
+        let Network { rpc, block, .. } = network;
         let pin = Pin { chain_id: rpc.chain(), number: block.number, hash: block.hash };
         let workflow = found.for_operators().into();
         let subject = Subject { workflow, limits: permissions.limits.clone(), owed: Default::default() };
@@ -108,7 +112,7 @@ impl Steps<'_> {
         };
         let built = evaluated.operation();
         let prefund = built.map_or(least_prefund, cost::lone_prefund);
-        let exceeded = permissions.refusal(session_calls, Some(prefund));
+        let exceeded = permissions.refusal(self.session_calls(), Some(prefund));
         let lasting = exceeded.on_any_day.map(|message| Code::OutOfLimits.error(message));
         let mut problems = Vec::from_iter(lasting.or(exceeded.today));
         let Tried { trial, code, failed_request, .. } = self.rehearse(built.map(|built| built.call_gas_used)).await;
@@ -130,6 +134,10 @@ impl Steps<'_> {
             gas: evaluated.run_gas(block, None),
             incomplete: failed_request.map(FailedRead::from),
         })
+    }
+
+    fn session_calls(&self) -> impl Iterator<Item = (Address, U256, &[u8])> + Clone {
+        self.calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]))
     }
 
     /// Explains a refusal. For calls that operators accept, it finds a deadline that is too short.

@@ -15,7 +15,7 @@ use crate::model::units::date;
 use crate::trial::hazards::{Hazard, Severity, grants};
 
 /// The recipient in the template.
-pub(crate) const STAND_IN: Address = address!("000000000000000000000000000000000000dEaD");
+pub(crate) const PLACEHOLDER_RECIPIENT: Address = address!("000000000000000000000000000000000000dEaD");
 /// From this number on, JavaScript cannot represent every whole number.
 const MAX_EXACT_INTEGER: u64 = 1 << 53;
 /// A thousandth of a gwei: the tip alone that operations pay by default, on the cheapest chains.
@@ -112,10 +112,12 @@ pub(crate) fn expired(manifest: &Manifest, now: u64) -> Option<String> {
 
 /// Reports that ether may go to the template's placeholder address. On a local chain this is fine.
 fn stand_in(manifest: &Manifest) -> Option<Hazard> {
-    let pays = |allow: &AllowTable| allow.target == STAND_IN && allow.call.is_none() && !allow.max_value.0.is_zero();
+    let pays = |allow: &AllowTable| {
+        allow.target == PLACEHOLDER_RECIPIENT && allow.call.is_none() && !allow.max_value.0.is_zero()
+    };
     let severity = if manifest.target_chain == DEVNET { Severity::Warning } else { Severity::Error };
     let problem = format!(
-        "the policy allows ether to {STAND_IN}, the template's placeholder: nobody has its key, so ether sent there \
+        "the policy allows ether to {PLACEHOLDER_RECIPIENT}, the template's placeholder: nobody has its key, so ether sent there \
          is lost. Write your own address under [args] and in [[policy.allow]]"
     );
     manifest.policy.allow.iter().any(pays).then(|| Hazard::new(severity, Code::ManifestMistake, problem))
@@ -206,7 +208,7 @@ mod tests {
             manifest.args = [("owner".to_owned(), owner.into())].into_iter().collect();
             compared_by_case(&manifest, code).is_some()
         };
-        let checked = STAND_IN.to_checksum(None);
+        let checked = PLACEHOLDER_RECIPIENT.to_checksum(None);
         let compared = "ctx.args.owner !== ctx.account";
         assert!(warns(&checked.to_lowercase(), compared) && !warns(&checked, compared));
         assert!(!warns(&checked.to_lowercase(), "isAddressEqual(ctx.args.owner, ctx.account)"));
@@ -215,8 +217,8 @@ mod tests {
     #[test]
     fn a_budget_in_ether_is_found_behind_a_reference() {
         let entry = serde_json::json!({ "target": "$args.token", "budget": { "per_day": "1 ether" } });
-        let file = serde_json::json!({ "args": { "token": STAND_IN }, "policy": { "allow": [entry] } });
-        assert_eq!(budgets_in_ether(&file)[0].1, STAND_IN);
+        let file = serde_json::json!({ "args": { "token": PLACEHOLDER_RECIPIENT }, "policy": { "allow": [entry] } });
+        assert_eq!(budgets_in_ether(&file)[0].1, PLACEHOLDER_RECIPIENT);
     }
 
     #[test]

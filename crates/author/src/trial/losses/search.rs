@@ -73,7 +73,7 @@ impl Losses {
         self.is_incomplete = ledger.is_incomplete;
         self.add_runs(status, &ledger, default_due, decoder);
         self.ledger = ledger;
-        if chains.workflow.events().next().is_some() {
+        if chains.workflow.has_events() {
             self.add_events(network, status, chains, &code, search).await;
         }
         Ok(())
@@ -81,7 +81,7 @@ impl Losses {
 
     /// `default_due` is the latest due time that a plain `workflow retry` may select.
     fn add_runs(&mut self, status: &WorkflowStatus, ledger: &Ledger, default_due: Option<u64>, decoder: &Decoder) {
-        let has_events = status.found.for_operators().events().next().is_some();
+        let has_events = status.found.for_operators().has_events();
         for run in &ledger.runs {
             let skipped_in_run = run.items.iter().filter(|item| item.skipped.is_some()).count();
             for item in run.with(Outcome::Skipped) {

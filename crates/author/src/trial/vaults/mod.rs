@@ -248,9 +248,9 @@ impl VaultRegistry {
                     };
                     if is_active {
                         workflow.next = next::read(self, *vault, id).await?;
-                        let doubts = workflow.next.as_ref().map_or_default(Next::doubts);
+                        let of_call = workflow.next.as_ref().map_or_default(Next::warnings);
                         for found in
-                            Code::ManifestMistake.warnings(doubts).into_iter().chain(place.and_then(not_followed))
+                            Code::ManifestMistake.warnings(of_call).into_iter().chain(place.and_then(not_followed))
                         {
                             workflow.add(found);
                         }

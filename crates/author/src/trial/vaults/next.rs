@@ -103,7 +103,7 @@ impl Next {
 
     /// Warnings about probable mistakes that the contracts accept.
     #[must_use]
-    pub(crate) fn doubts(&self) -> Vec<String> {
+    pub(crate) fn warnings(&self) -> Vec<String> {
         let mut found = Vec::new();
         if self.target.is_zero() || self.payee.is_some_and(|payee| payee.is_zero()) {
             found.push(
@@ -229,7 +229,7 @@ mod tests {
 
     #[test]
     fn a_payment_reports_its_payee_and_probable_mistakes() {
-        let warning_count = |target, data, plan| Next::from(call(target, data, plan)).doubts().len();
+        let warning_count = |target, data, plan| Next::from(call(target, data, plan)).warnings().len();
         let (token, payee) = (Address::repeat_byte(7), Address::repeat_byte(8));
         let transfer = |to| erc20::transferCall { to, amount: U256::from(25) }.abi_encode();
         let paid = Next::from(call(token, transfer(payee), (60, 2)));
