@@ -116,7 +116,7 @@ async fn the_guide_works_word_for_word() {
     assert_eq!((&output["registered"], &output["running"]["ready"]), (&true.into(), &true.into()), "{output:#}");
     assert_eq!((&output["missed_turns"], &output["hindered"]), (&0.into(), &serde_json::Value::Null), "{output:#}");
     let output = guide.done(&stand, "top", &["--once"], delegated).await;
-    assert!(output.contains("vaults: ") && output.contains("executor_du"), "{output}");
+    assert!(output.contains("vaults: ") && output.contains("executor_d…"), "{output}");
 
     let vault = stand.vault_that_pays(2, PAYEE, 0, 100 * GWEI).await;
     stand.mine_until("the second vault has paid", async || stand.anvil.balance(PAYEE).await == U256::from(2)).await;

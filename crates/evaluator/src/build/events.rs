@@ -16,7 +16,7 @@ use futures::stream::FuturesOrdered;
 
 use super::bisection::Bisection;
 use super::failures::{Blame, Fault, estimated_limit};
-use super::false_returns::up_to_last_token;
+use super::false_returns::{CallTrials, up_to_last_token};
 use super::items::reduced_count;
 use super::part::Work;
 use super::session::Session;
@@ -415,23 +415,33 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             async { if may_divide { self.try_each(session, own).await } else { self.try_tokens(session, own).await } };
         let (built, trials) = futures::join!(self.build(session, work), trying);
         let mut trials = trials?;
+        let returned_false = |trials: &CallTrials, (fault, index)| {
+            // The first call's fault does not depend on the skip records.
+            FailedCalls {
+                failures: trials.failures(own.len()),
+                is_independent: index == 0,
+                ..failed(fault, Some(index))
+            }
+            .into()
+        };
         let refusal = match built {
             // `ItemMeter` lacks the account's own code, so the real dry run decides about a revert.
             Ok(built) => {
                 return Ok(match trials.returning_false(own, session.gas)? {
-                    Some((fault, index)) => {
-                        // The first call's fault is also the cause of any refusal that skip records lead to. But a paymaster may
-                        // refuse their gas, and that is never blamed on an event.
-                        let is_independent = index == 0 && self.run.workflow.paymaster().is_none();
-                        let failures = trials.failures(own.len());
-                        FailedCalls { failures, is_independent, ..failed(fault, Some(index)) }.into()
-                    }
+                    Some(found) => returned_false(&trials, found),
                     None => Attempt::Built(Box::new(built)),
                 });
             }
             Err(Failed::Refused(refusal)) => refusal,
             Err(other) => return Err(other),
         };
+        // Skip records cost gas, so the payer may refuse only because of them. An attempt without them must give the same result.
+        if may_divide
+            && !refusal.depends_on_calls()
+            && let Some(found @ (_, 0)) = trials.returning_false(own, session.gas)?
+        {
+            return Ok(returned_false(&trials, found));
+        }
         if !refusal.depends_on_calls() || (!may_divide && up_to_last_token(own).is_empty()) {
             return Ok(failed(Fault::blocking_run(refusal), None).into());
         }

@@ -239,11 +239,12 @@ fn only_a_refusal_that_may_depend_on_the_calls_runs_the_script_again() {
 }
 
 #[test]
-fn a_paymasters_refusal_is_not_blamed_on_an_event_that_also_fails() {
+fn a_paymasters_refusal_blocks_the_run_also_if_an_event_fails() {
     let mut run = Run::of_events(each(payments(0..2))).skipping();
     run.ledger.declined.insert(person(0));
     run.ledger.refusal = Box::new(|_| Some(failed_op("AA33 reverted")));
-    assert_eq!((run.refusal(), counts(&run)), (Refusal::Validation { data: failed_op("AA33 reverted") }, vec![2]));
+    assert_eq!(*run.refusal().cause(), Refusal::Validation { data: failed_op("AA33 reverted") });
+    assert_eq!(counts(&run), [2, 1, 1]);
 }
 
 #[test]
