@@ -15,16 +15,15 @@ use ditto_protocol::task::WorkflowId;
 use futures::FutureExt;
 use futures::future::{LocalBoxFuture, join_all};
 
-use crate::chain::index::{self, Publication};
 use crate::chain::network::Network;
 use crate::chain::residence::Residence;
 use crate::chain::session_id::SessionId;
 use crate::chain::wallet::{self, Wallet};
-use crate::chain::{cost, inspect, numbering, open_grants, owners, published, saved_state};
+use crate::chain::{cost, index, inspect, numbering, open_grants, owners, published, saved_state};
 use crate::model::decoder::Decoder;
 use crate::model::limits::encoded::MAX_BUDGETS;
 use crate::model::manifest::Manifest;
-use crate::send::onchain::Lookup;
+use crate::send::onchain::{self, Lookup};
 use crate::send::{earlier_deployment, twins};
 
 pub(super) type Read<'a> = LocalBoxFuture<'a, ()>;
@@ -113,10 +112,9 @@ pub(super) fn publication<'a>(network: &'a Network, manifest: &Manifest, lookup:
 async fn earlier_versions(network: &Network, account: Address, key: Address) -> anyhow::Result<()> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let all = index::published(rpc, contracts.registry, block, *first_block, account).await?;
-    let found = |one: &Publication| published::surrounded(network, one.id, one.workflow.clone(), one.cancelled, None);
     let mut reads = Vec::new();
     for other in all.iter().rev().filter(|other| !other.cancelled).take(twins::MAX_CANDIDATES) {
-        reads.push(read(found(other)));
+        reads.push(read(onchain::with_session(network, other)));
         reads.push(calls(
             network,
             contracts.registry,
@@ -124,9 +122,8 @@ async fn earlier_versions(network: &Network, account: Address, key: Address) -> 
         ));
     }
     if let Some(previous) = all.iter().rfind(|one| one.workflow.sessionKey == key) {
-        let previous = found(previous);
-        reads.push(read(async {
-            let previous = previous.await?;
+        reads.push(read(async move {
+            let previous = onchain::with_session(network, previous).await?;
             let decoder = Decoder::default();
             let history = read(inspect::at(network, previous.clone(), 1, &decoder));
             join_all(vec![history, read(published::published_at(network, &previous))]).await;

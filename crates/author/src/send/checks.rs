@@ -60,13 +60,10 @@ pub(crate) async fn existing(
             }
         }
     }
-    let suspended = suspended::find(network, &found, wanted, decoder).await;
-    found.suspended = suspended.iter().map(|version| version.id).collect();
-    Ok(Existing {
-        found,
-        warnings: Code::Suspended.warnings(suspended.iter().map(suspended::Suspended::in_words)),
-        unsearched,
-    })
+    let (suspended, warnings): (Vec<_>, Vec<_>) =
+        suspended::find(network, &found, wanted, decoder).await.into_iter().unzip();
+    found.suspended = suspended;
+    Ok(Existing { found, warnings: Code::Suspended.warnings(warnings), unsearched })
 }
 
 /// Possible mistakes in the schedule, the targets and the fee.

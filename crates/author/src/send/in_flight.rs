@@ -1,21 +1,19 @@
 //! Finds the earlier versions that may still act once after an edit, because an operation of theirs is in flight.
 //! Without a warning, an author who corrects an amount would be surprised by a payment of the old one.
 
-use crate::chain::{inspect, published};
+use crate::chain::inspect;
 use crate::model::state::State;
 use crate::model::units::date;
-use crate::send::onchain::EarlierVersion;
 use crate::send::plan::{Inputs, Plan};
-use crate::send::{closing, opening};
+use crate::send::{closing, onchain, opening};
 
 /// Reports the earlier versions that may act once more.
 pub(crate) async fn warnings(inputs: Inputs<'_>, plan: &Plan) -> Vec<String> {
     let Inputs { network, decoder, .. } = inputs;
     let mut messages = Vec::new();
-    for EarlierVersion { id, workflow } in &plan.replaced {
-        let found = published::surrounded(network, *id, workflow.clone(), false, None).await;
+    for old in &plan.replaced {
         // If its state is unknown, it may be active.
-        let state = match found {
+        let state = match onchain::with_session(network, old).await {
             Ok(found) => inspect::at(network, found, 0, decoder).await.map_or(State::Active, |status| status.state),
             Err(_) => State::Active,
         };
@@ -24,14 +22,14 @@ pub(crate) async fn warnings(inputs: Inputs<'_>, plan: &Plan) -> Vec<String> {
                 || "for a few slots after this change".to_owned(),
                 |seconds| format!("for about {seconds} seconds after this change"),
             );
-            messages.push(describe(*id, &until));
+            messages.push(describe(old.id, &until));
         }
     }
-    if let Some(EarlierVersion { id, .. }) = &plan.resumed
+    if let Some(old) = &plan.resumed
         && opening::open_session(inputs.found).is_some()
-        && let Some(until) = closing::in_flight_until(network, *id).await
+        && let Some(until) = closing::in_flight_until(network, old.id).await
     {
-        messages.push(describe(*id, &format!("until {}", date(until))));
+        messages.push(describe(old.id, &format!("until {}", date(until))));
     }
     messages
 }

@@ -5,26 +5,20 @@ use alloy::sol_types::SolCall;
 use anyhow::{bail, ensure};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
-use ditto_chain::{ContractsConfig, Rpc, RpcError};
+use ditto_chain::{ContractsConfig, RpcError};
 use ditto_evaluator::{Code, Join};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::options::Successes;
 use futures::future::try_join_all;
 use futures::{FutureExt, TryFutureExt};
 
-use crate::chain::block::Block;
 use crate::chain::index::{Publication, published};
 use crate::chain::network::Network;
+use crate::chain::published::{Found, surrounded};
 use crate::chain::{cost, daily_budgets, wallet};
 use crate::model::manifest::KeyError;
+use crate::send::modules;
 use crate::system::PROGRAM;
-
-/// A publication of the account that is not cancelled.
-#[derive(Clone, Debug)]
-pub(crate) struct EarlierVersion {
-    pub id: u64,
-    pub workflow: WorkflowRegistry::Workflow,
-}
 
 /// The existing on-chain state.
 #[derive(Debug)]
@@ -46,11 +40,11 @@ pub(crate) struct OnChain {
     /// The account's own balance, in wei.
     pub balance: U256,
     /// The account's publications with this session that are not cancelled, the oldest first.
-    pub earlier: Vec<EarlierVersion>,
+    pub earlier: Vec<Publication>,
     /// Its active publications under other sessions.
     pub others: Vec<Publication>,
     /// The last cancelled one with this session.
-    pub cancelled: Option<EarlierVersion>,
+    pub cancelled: Option<Publication>,
     /// Its successes in an earlier deployment of the contracts.
     pub earlier_successes: Successes,
     /// The publications that equal the wanted one and are suspended because their operations reverted.
@@ -97,8 +91,8 @@ pub(crate) async fn read(network: &Network, lookup: &Lookup) -> anyhow::Result<O
     let session = DittoValidatorModule::sessionOfCall { account, sessionKey: session_key };
     let limits = DittoValidatorModule::limitsOfCall { account, sessionKey: session_key };
     let (has_code, has_policy, session, limits, budgets, (deposit, balance), publications) = futures::try_join!(
-        has_content(rpc, contracts, block, &code, lookup.code),
-        has_content(rpc, contracts, block, &policy, lookup.policy),
+        has_content(network, &code, lookup.code),
+        has_content(network, &policy, lookup.policy),
         rpc.call(module, &session, block.hash).map(unless_reverted),
         rpc.call(module, &limits, block.hash).err_into(),
         daily_budgets::contract(rpc, module, block.hash).err_into(),
@@ -111,12 +105,8 @@ pub(crate) async fn read(network: &Network, lookup: &Lookup) -> anyhow::Result<O
         publications.into_iter().partition(|publication| publication.workflow.sessionKey == session_key);
     others.retain(|publication| !publication.cancelled);
     let (ended, earlier): (Vec<_>, Vec<_>) = in_session.into_iter().partition(|publication| publication.cancelled);
-    let as_version = |publication: Publication| EarlierVersion { id: publication.id, workflow: publication.workflow };
-    let cancelled = ended.into_iter().next_back().map(as_version);
-    let earlier = earlier.into_iter().map(as_version).collect();
-    let now = block.timestamp;
     Ok(OnChain {
-        now,
+        now: block.timestamp,
         has_code,
         has_policy,
         session,
@@ -126,10 +116,15 @@ pub(crate) async fn read(network: &Network, lookup: &Lookup) -> anyhow::Result<O
         balance,
         earlier,
         others,
-        cancelled,
+        cancelled: ended.into_iter().next_back(),
         earlier_successes: Successes::default(),
         suspended: Vec::new(),
     })
+}
+
+/// Reads the session, policy and funds of a publication.
+pub(crate) async fn with_session(network: &Network, publication: &Publication) -> anyhow::Result<Found> {
+    surrounded(network, publication.id, publication.workflow.clone(), publication.cancelled, None).await
 }
 
 fn unless_reverted<T>(answer: Result<T, RpcError>) -> anyhow::Result<Option<T>> {
@@ -151,7 +146,7 @@ pub(crate) async fn check_account(network: &Network, account: Address) -> anyhow
                 rpc.chain()
             ))
             .command(Join::Sentence, format!("`{PROGRAM} account prepare` prepares a plain wallet"))
-    } else if !rpc.call(module, &DittoValidatorModule::isInitializedCall { account }, block).await? {
+    } else if !modules::is_initialized(network, account).await? {
         Code::AccountUnusable
             .error(format!("{account} has not installed the DittoValidatorModule {module}"))
             .command(Join::Semicolon, format!("`{PROGRAM} account prepare` installs it"))
@@ -164,17 +159,14 @@ pub(crate) async fn check_account(network: &Network, account: Address) -> anyhow
 }
 
 /// Whether the registry has this content. Content that does not match its hash means a broken registry.
-async fn has_content<C: SolCall<Return = Bytes>>(
-    rpc: &Rpc,
-    contracts: &ContractsConfig,
-    block: &Block,
-    call: &C,
-    hash: B256,
-) -> anyhow::Result<bool> {
-    match rpc.call(contracts.registry, call, block.hash).await {
-        Ok(bytes) if keccak256(&bytes) == hash => Ok(true),
-        Ok(_) => bail!("the registry {} gives other content for {hash}; is it the right address?", contracts.registry),
-        Err(RpcError::Reverted(_)) => Ok(false),
-        Err(error) => Err(error.into()),
-    }
+async fn has_content<C: SolCall<Return = Bytes>>(network: &Network, call: &C, hash: B256) -> anyhow::Result<bool> {
+    let registry = network.contracts.registry;
+    let Some(bytes) = unless_reverted(network.rpc.call(registry, call, network.block.hash).await)? else {
+        return Ok(false);
+    };
+    ensure!(
+        keccak256(&bytes) == hash,
+        "the registry {registry} gives other content for {hash}; is it the right address?"
+    );
+    Ok(true)
 }

@@ -7,16 +7,17 @@ use alloy::primitives::Address;
 use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_workflow::policy;
 use ditto_workflow::registry::declared_calls;
-use ditto_workflow::registry::options::{Options, for_script};
+use ditto_workflow::registry::options::for_script;
 use serde_json::Value;
 
+use crate::chain::index::Publication;
 use crate::chain::published;
 use crate::model::decoder::Decoder;
 use crate::model::grant::Grant;
 use crate::model::manifest::Manifest;
 use crate::send::fingerprint::Fingerprint;
-use crate::send::onchain::EarlierVersion;
-use crate::send::plan::{Inputs, Plan};
+use crate::send::onchain;
+use crate::send::plan::{Inputs, Plan, read_options};
 use crate::trial::report;
 
 /// Maximum number of differences of a kind that are listed.
@@ -25,10 +26,10 @@ const LISTED: usize = 4;
 const SHOWN: usize = 60;
 
 /// Reports the session's workflows that have another name, because the manifest's `session_key` is theirs too.
-pub(crate) fn under_other_names(manifest: &Manifest, in_session: &[EarlierVersion]) -> Vec<Diagnostic> {
+pub(crate) fn under_other_names(manifest: &Manifest, in_session: &[Publication]) -> Vec<Diagnostic> {
     let Some(key) = manifest.session_key else { return Vec::new() };
-    let describe = |EarlierVersion { id, workflow }: &EarlierVersion| {
-        let name = Options::read(std::str::from_utf8(&workflow.args).ok()?).ok()?.name;
+    let describe = |Publication { id, workflow, .. }: &Publication| {
+        let name = read_options(&workflow.args).name;
         if name.is_empty() || name == manifest.name {
             return None;
         }
@@ -47,9 +48,9 @@ pub(crate) async fn warnings(inputs: Inputs<'_>, plan: &Plan) -> Vec<String> {
     let own = policy::read(&plan.wanted.policy).ok();
     let wanted = Fingerprint::new(&plan.wanted.workflow, &plan.wanted.code, own.as_ref());
     let mut messages = Vec::new();
-    for EarlierVersion { id, workflow } in &plan.replaced {
+    for old @ Publication { id, workflow, .. } in &plan.replaced {
         // This is only a hint, so what cannot be read is not compared.
-        let Ok(found) = published::surrounded(network, *id, workflow.clone(), false, None).await else { continue };
+        let Ok(found) = onchain::with_session(network, old).await else { continue };
         let code = published::code(network, &found).await.unwrap_or_default();
         let mut before = Fingerprint::new(workflow, &code, found.policy.as_ref());
         if plan.changes.is_some() {
@@ -85,7 +86,7 @@ fn differences(before: &Fingerprint, now: &Fingerprint, arguments: Vec<String>) 
     let parties = before.parties.difference(&now.parties);
     let parties: Vec<&Address> = parties.filter(|address| !is_listed(address) && !is_called(address)).collect();
     let mut targets: Vec<&Address> = before.calls.iter().map(|(target, _)| target).collect();
-    targets.retain(|target| !is_listed(target) && !now.calls.iter().any(|(still, _)| still == *target));
+    targets.retain(|target| !is_listed(target) && !is_called(target));
     targets.dedup();
     let mut messages = Vec::new();
     if !parties.is_empty() {

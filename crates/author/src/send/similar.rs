@@ -10,7 +10,9 @@ use crate::chain::index::Publication;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::{inspect, published};
+use crate::model::sentence;
 use crate::send::fingerprint::Fingerprint;
+use crate::send::onchain;
 use crate::send::plan::Target;
 use crate::system::PROGRAM;
 
@@ -34,9 +36,8 @@ pub(crate) async fn warnings(
         .filter(|other| other.workflow.codeHash != wanted.code_hash && !reported.contains(&other.id));
     let mut messages = Vec::new();
     for other in candidates.take(MAX_CANDIDATES) {
-        let found = published::surrounded(network, other.id, other.workflow.clone(), false, None).await;
         // `list` reports workflows that cannot be read.
-        let Ok(found) = found else { continue };
+        let Ok(found) = onchain::with_session(network, other).await else { continue };
         let Ok(code) = published::code(network, &found).await else { continue };
         let Some(shared) = fingerprint.shared(&Fingerprint::new(&found.workflow, &code, found.policy.as_ref())) else {
             continue;
@@ -50,8 +51,7 @@ pub(crate) async fn warnings(
 }
 
 fn describe(id: u64, name: Option<&str>, shared: &[&str], flags: &str) -> Diagnostic {
-    let (last, others) = shared.split_last().map_or(("", &[][..]), |(last, others)| (*last, others));
-    let shared = if others.is_empty() { last.to_owned() } else { format!("{} and {last}", others.join(", ")) };
+    let shared = sentence::list(shared.iter().copied().map(str::to_owned).collect());
     let (named, position) = match name {
         Some(name) => (format!(" ({name})"), format!("under the name `{name}`")),
         None => (String::new(), "under its name".to_owned()),

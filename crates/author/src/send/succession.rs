@@ -14,21 +14,23 @@ use ditto_workflow::registry::{Workflow, takeover_of_events};
 
 use crate::chain::executions::Ended;
 use crate::chain::history::Chains;
+use crate::chain::index::Publication;
 use crate::chain::network::Network;
-use crate::chain::{inspect, publication_time, published};
+use crate::chain::{inspect, publication_time};
 use crate::model::decoder::Decoder;
 use crate::model::due::SHORTEST_DAY;
 use crate::model::state::State;
 use crate::model::units::date;
-use crate::send::onchain::EarlierVersion;
+use crate::send::onchain;
 use crate::trial::assessment::{RunScript, Scope, open_run};
 
+pub(super) const LATER: &str = "Publish this when the run has ended";
 const OLDER_LOGS: &str = "Publish it through an endpoint that keeps older logs";
 
 /// The new version's option `takes_over`, and a warning about the run that the old version still owes.
 pub(crate) async fn takeover(
     network: &Network,
-    old: &EarlierVersion,
+    old: &Publication,
     new: &WorkflowRegistry::Workflow,
     decoder: &Decoder,
     script: Option<RunScript>,
@@ -38,7 +40,7 @@ pub(crate) async fn takeover(
         let message = format!("without [network] in the manifest, any run that workflow {id} still owes is dropped");
         return Ok((None, Some(drops(id, message, "Add that table, or pass `--network FILE`"))));
     };
-    let found = published::surrounded(network, id, old.workflow.clone(), false, None).await?;
+    let found = onchain::with_session(network, old).await?;
     let status = inspect::at(network, found, 1, decoder).await?;
     let is_done = status.state == State::Done;
     let now = network.block.timestamp;
@@ -90,9 +92,8 @@ pub(crate) async fn takeover(
     let scope = Scope { script, ..Scope::new(network, decoder) };
     let open = if is_done { Ok(None) } else { Box::pin(open_run(&scope, &status)).await };
     let has_other_events = !new.events().map(|(_, event)| event).eq(old.events().map(|(_, event)| event));
-    if takeover.is_some_and(|takeover| takeover.events_since.is_some())
-        && (is_done || has_other_events || open.is_err())
-    {
+    let takes_events = takeover.is_some_and(|takeover| takeover.events_since.is_some());
+    if takes_events && (is_done || has_other_events || open.is_err()) {
         let warning = format!(
             "the new version takes over the events that wait for workflow {id}: all that match its own triggers and follow \
              the last handled one, within `late_hours`"
@@ -104,9 +105,9 @@ pub(crate) async fn takeover(
             let message = format!("this edit may drop a run of workflow {id}: {gap}");
             return Ok((takeover, Some(drops(id, message, "Keep its triggers, or make sure that no run is owed"))));
         }
+        // The new version takes over an unknown run too, so only the warning about it is left out.
         open => open.unwrap_or_default(),
     };
-    let takes_events = takeover.is_some_and(|takeover| takeover.events_since.is_some());
     let warning = match open {
         Some(due) => Some(open_run_warning(&old, due, takeover, &pace)),
         None if takes_events => None,
@@ -147,7 +148,7 @@ pub(super) fn unknown_history(id: WorkflowId, what: &str) -> Diagnostic {
         .remedy(Join::Sentence, OLDER_LOGS)
 }
 
-fn drops(id: WorkflowId, message: String, remedy: &str) -> Diagnostic {
+pub(super) fn drops(id: WorkflowId, message: String, remedy: &str) -> Diagnostic {
     Code::EditDropsWork.warning(message).with("workflow", id).remedy(Join::Sentence, remedy)
 }
 
@@ -164,13 +165,12 @@ fn continuing(
 ) -> anyhow::Result<(Option<Takeover>, Option<Diagnostic>)> {
     let run = format!("workflow {id} has not finished the run that was due at {}", date(due));
     if takeover.and_then(|takeover| takeover.due_since).is_none_or(|since| since > due) {
-        let remedy = "Publish this when the run has ended";
         let commands =
             format!("end it with `workflow cancel {id}`; `workflow status {id} --csv FILE` lists what it has paid");
         let refused = Code::EditDropsWork
             .error(format!("{run}, and a version with these triggers cannot continue it"))
-            .command(Join::Sentence, format!("{remedy}, or {commands}"))
-            .without_commands(Join::Sentence, remedy);
+            .command(Join::Sentence, format!("{LATER}, or {commands}"))
+            .without_commands(Join::Sentence, LATER);
         return Err(refused.into());
     }
     let message = format!("{run}. The new version continues it, and leaves out the keys that are handled");
@@ -179,11 +179,11 @@ fn continuing(
 
 /// The time up to which the old version's events have expired, if they can wait for something besides the network,
 /// such as a schedule.
-pub(crate) async fn unexpired_since(network: &Network, old: &EarlierVersion) -> anyhow::Result<Option<u64>> {
+pub(crate) async fn unexpired_since(network: &Network, old: &Publication) -> anyhow::Result<Option<u64>> {
     if !waits_long(&Workflow::new(old.id, old.workflow.clone(), 0)) {
         return Ok(None);
     }
-    let found = published::surrounded(network, old.id, old.workflow.clone(), false, None).await?;
+    let found = onchain::with_session(network, old).await?;
     let Some(chains) = Chains::open(network, &found).await? else { return Ok(None) };
     let mut workflow = Workflow::new(old.id, old.workflow.clone(), chains.workflow.published_at);
     workflow.predecessors.clone_from(&chains.workflow.predecessors);

@@ -12,6 +12,7 @@ use crate::chain::inspect;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::published::{self, Found};
+use crate::send::onchain;
 use crate::send::plan::Target;
 use crate::system::PROGRAM;
 
@@ -50,9 +51,10 @@ pub(crate) async fn warnings(
     });
     for (other, same_code, how) in candidates.take(MAX_CANDIDATES) {
         // `list` reports workflows that cannot be read.
-        let Ok(found) = published::surrounded(network, other.id, other.workflow.clone(), false, None).await else {
+        let Ok(found) = onchain::with_session(network, other).await else {
             continue;
         };
+        // Code that cannot be read has no declared calls to compare.
         let is_alike =
             same_code || parties_of_calls(&published::code(network, &found).await.unwrap_or_default()) == parties;
         if is_alike && inspect::may_run(network, &found).await {

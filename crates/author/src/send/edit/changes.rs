@@ -10,12 +10,12 @@ use crate::model::payments::rows::{Row, Rows, key_of};
 use crate::model::tokens::decimal;
 use crate::model::units::counted;
 use crate::send::edit::previous::Run;
+use crate::send::succession::LATER;
 
 /// Maximum number of rows of each kind that the text shows. JSON has all.
 const SHOWN: usize = 50;
 /// Maximum number of keys that a warning names.
 const NAMED: usize = 3;
-const LATER: &str = "Publish this when the run has ended";
 
 #[derive(Debug, Default)]
 pub(crate) struct Changes {

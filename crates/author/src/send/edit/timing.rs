@@ -1,13 +1,13 @@
 //! What an edit does to due times and deadlines.
 
-use ditto_evaluator::{Code, Diagnostic, Join, last_chance, lateness, waits_long};
+use ditto_evaluator::{Diagnostic, last_chance, lateness, waits_long};
 use ditto_protocol::clock::Slot;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::Takeover;
 
 use crate::model::due::{DAY, SHORTEST_DAY};
 use crate::send::edit::previous::{Previous, Run};
-use crate::send::succession::unknown_history;
+use crate::send::succession::{LATER, drops, unknown_history};
 
 /// Due times are searched for this long.
 pub(super) const YEAR: u64 = 366 * DAY;
@@ -52,8 +52,7 @@ impl Previous {
         let cause = if is_invalid { "validity" } else { "`late_hours`" };
         let id = self.workflow.id;
         let message = format!("the new version's {cause} gives up the run that workflow {id} still owes");
-        let warning = Code::EditDropsWork.warning(message).with("workflow", id);
-        Some(warning.remedy(Join::Sentence, "Publish this when the run has ended"))
+        Some(drops(id, message, LATER))
     }
 
     /// Warns if events that are still too young for this version would be too old for the new one.
@@ -66,8 +65,7 @@ impl Previous {
         let id = self.workflow.id;
         let message =
             format!("the new version's `late_hours` gives up the events for whose blocks workflow {id} still waits");
-        let warning = Code::EditDropsWork.warning(message).with("workflow", id);
-        Some(warning.remedy(Join::Sentence, "Raise `late_hours` above the old version's wait"))
+        Some(drops(id, message, "Raise `late_hours` above the old version's wait"))
     }
 
     /// Whether a version is due at most daily, which leaves a Safe's owners the time to sign between two runs.

@@ -2,16 +2,16 @@
 
 use std::num::NonZero;
 
-use alloy::primitives::{Address, Uint};
-use alloy::sol_types::SolCall;
+use alloy::primitives::Uint;
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::{removeLimitsCall, revokeSessionCall};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::removeLimitsCall;
 use ditto_evaluator::{Code, Join};
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Call;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::{MAX_REPLACES, Options, Successes, for_script};
 
+use crate::chain::index::Publication;
 use crate::chain::session_id::SessionId;
 use crate::chain::{numbering, revision, saved_state};
 use crate::model::limits::enforced::Enforced;
@@ -19,9 +19,8 @@ use crate::model::manifest::ManifestError;
 use crate::model::publication::{self, Beside};
 use crate::model::units::date;
 use crate::send::edit::{self, Edit};
-use crate::send::onchain::EarlierVersion;
 use crate::send::plan::{Inputs, Plan};
-use crate::send::{closing, opening, room, succession};
+use crate::send::{closing, opening, room, stopping, succession};
 
 impl Plan {
     /// Whether it follows a cancellation, and so begins without state and with an armed crossing.
@@ -73,7 +72,7 @@ impl Plan {
         if found.session.is_none()
             && let Some(key) = room::session_to_remove(network, wanted.account, decoder).await?
         {
-            calls.push(call_to(module, revokeSessionCall { sessionKey: key }.abi_encode()));
+            calls.push(stopping::revoke_session(network, key));
             parts.push(format!("remove the unused session {key}"));
         }
         if opening::loses_limits(self.enforced.limits(), found) {
@@ -90,8 +89,8 @@ impl Plan {
         let earliest = earliest_reopening(inputs).await;
         match opening::opening(self.enforced.limits(), found, wanted, self.session_until, earliest) {
             None => self.already.push("the session".into()),
-            Some((call, what)) => {
-                calls.push(call_to(module, call));
+            Some((data, what)) => {
+                calls.push(Call { to: module.into(), value: [0; 32], data });
                 parts.push(what.to_owned());
                 parts.extend(earliest.map(|time| {
                     format!("pause it until the cancelled workflow's operations have expired at {}", date(time))
@@ -107,12 +106,12 @@ impl Plan {
         let contracts = &inputs.network.contracts;
         let (mut calls, mut parts) = self.session_calls(inputs).await?;
         let keep_earlier = inputs.choices.keep_earlier;
-        let is_suspended = |old: &EarlierVersion| found.suspended.contains(&old.id);
+        let is_suspended = |old: &Publication| found.suspended.contains(&old.id);
         let published = self.published;
         let replaced =
             found.earlier.iter().filter(|old| (!keep_earlier || is_suspended(old)) && Some(old.id) != published);
         for old in replaced.clone() {
-            calls.push(call_to(contracts.registry, WorkflowRegistry::cancelCall { id: old.id }.abi_encode()));
+            calls.push(revision::call(contracts.registry, &WorkflowRegistry::cancelCall { id: old.id }));
             let state = if is_suspended(old) { "which is suspended, and which" } else { "which" };
             parts.push(format!("cancel workflow {}, {state} this replaces", old.id));
         }
@@ -130,7 +129,7 @@ impl Plan {
                     ));
                 }
                 self.resumed = cancelled.cloned();
-                let replaced: Vec<&EarlierVersion> = replaced.chain(cancelled).collect();
+                let replaced: Vec<&Publication> = replaced.chain(cancelled).collect();
                 // Successes in an earlier deployment of the contracts are unknown to this registry, so they are
                 // passed on.
                 let counted =
@@ -141,8 +140,7 @@ impl Plan {
                 }
                 let workflow = self.publication(inputs, continued(replaced.into_iter()), counted).await?;
                 self.publishes = Some(workflow.clone());
-                let publish = WorkflowRegistry::publishCall { workflow };
-                calls.push(call_to(contracts.registry, publish.abi_encode()));
+                calls.push(revision::call(contracts.registry, &WorkflowRegistry::publishCall { workflow }));
                 parts.push("publish the workflow".into());
             }
         }
@@ -246,7 +244,7 @@ pub(super) fn keep_start(wanted: &mut WorkflowRegistry::Workflow, inputs: Inputs
 
 /// The earlier versions that a publication continues: those that it replaces, and those that they replaced, the
 /// newest first. So `count` and `interval` continue.
-fn continued<'a>(replaced: impl DoubleEndedIterator<Item = &'a EarlierVersion> + Clone) -> Vec<WorkflowId> {
+fn continued<'a>(replaced: impl DoubleEndedIterator<Item = &'a Publication> + Clone) -> Vec<WorkflowId> {
     let before = replaced.clone().rev().flat_map(|old| read_options(&old.workflow.args).replaces);
     let mut ids: Vec<WorkflowId> = replaced.rev().map(|old| old.id).collect();
     for id in before {
@@ -268,7 +266,7 @@ async fn earliest_reopening(inputs: Inputs<'_>) -> Option<u64> {
 }
 
 /// The operators' options in published arguments. Invalid ones have nothing that could be continued.
-fn read_options(args: &[u8]) -> Options {
+pub(crate) fn read_options(args: &[u8]) -> Options {
     std::str::from_utf8(args).ok().and_then(|args| Options::read(args).ok()).unwrap_or_default()
 }
 
@@ -299,17 +297,13 @@ pub(crate) fn is_same(published: &WorkflowRegistry::Workflow, wanted: &WorkflowR
     published == *wanted && crate::model::same_json::same(&args, &String::from_utf8_lossy(&wanted.args))
 }
 
-fn call_to(to: Address, data: Vec<u8>) -> Call {
-    Call { to: to.into(), value: [0; 32], data }
-}
-
 #[cfg(test)]
 mod tests {
-    use alloy::primitives::B256;
+    use alloy::primitives::{Address, B256};
 
     use super::*;
 
-    fn earlier(id: u64, args: &str) -> EarlierVersion {
+    fn earlier(id: u64, args: &str) -> Publication {
         let workflow = WorkflowRegistry::Workflow {
             account: Address::ZERO,
             codeHash: B256::ZERO,
@@ -319,7 +313,7 @@ mod tests {
             validAfter: Uint::ZERO,
             validUntil: Uint::ZERO,
         };
-        EarlierVersion { id, workflow }
+        Publication { id, workflow, block: 0, cancelled: false }
     }
 
     #[test]

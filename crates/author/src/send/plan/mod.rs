@@ -11,15 +11,16 @@ use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_evaluator::Diagnostic;
 use ditto_sandbox_api::Call;
 
-pub(crate) use self::calls::is_same;
+pub(crate) use self::calls::{is_same, read_options};
 pub(crate) use self::target::{Target, wanted};
+use crate::chain::index::Publication;
 use crate::chain::network::Network;
 use crate::model::decoder::Decoder;
 use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::Manifest;
 use crate::model::units::bytes;
 use crate::send::edit::{Changes, Sending};
-use crate::send::onchain::{EarlierVersion, OnChain};
+use crate::send::onchain::OnChain;
 use crate::trial::assessment::RunScript;
 
 /// What happens to the earlier versions and their state.
@@ -90,9 +91,9 @@ pub(crate) struct Plan {
     /// Otherwise, the publication, with the ones that it continues.
     pub publishes: Option<WorkflowRegistry::Workflow>,
     /// The earlier versions that it cancels.
-    pub replaced: Vec<EarlierVersion>,
+    pub replaced: Vec<Publication>,
     /// The version that was cancelled before, and that it continues.
-    pub resumed: Option<EarlierVersion>,
+    pub resumed: Option<Publication>,
     /// How its rows differ from the last version's, if both pay a CSV file.
     pub changes: Option<Changes>,
     /// Whether it clears the saved state.
