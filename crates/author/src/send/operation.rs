@@ -62,12 +62,11 @@ struct SignatureScheme {
 
 /// A signed operation.
 pub(crate) struct Signed {
-    /// The transaction that submits it.
+    /// The transaction that submits it to the EntryPoint.
     pub intent: Intent,
     /// Gas limit of that transaction.
     pub gas: u64,
     hash: B256,
-    entry_point: Address,
     storage: StoragePrice,
 }
 
@@ -233,7 +232,7 @@ pub(crate) fn with_signature(
     let intent = Intent { what, to: entry_point, value: U256::ZERO, data: call.abi_encode().into() };
     let storage = network.block.rules.storage;
     let gas = with_handling(storage, call_gas, NetworkConfig::calldata_gas(&intent.data));
-    Signed { intent, gas, hash: operation.hash(entry_point, network.rpc.chain()), entry_point, storage }
+    Signed { intent, gas, hash: operation.hash(entry_point, network.rpc.chain()), storage }
 }
 
 /// Asks a Kernel or Nexus whether this key can sign its operations.

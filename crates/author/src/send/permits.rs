@@ -33,8 +33,6 @@ pub(crate) struct PermitInputs<'a> {
     pub expected: &'a Expected,
     /// The block at whose fees runs are priced.
     pub block: &'a Block,
-    /// Whether operators retry a run that reverts.
-    pub repeats: bool,
     pub enforced: &'a Enforced,
     pub decoder: &'a Decoder,
 }
@@ -84,7 +82,7 @@ pub(crate) struct Permits {
 impl Permits {
     #[must_use]
     pub(crate) fn new(inputs: PermitInputs<'_>) -> Self {
-        let PermitInputs { manifest, account, until, found, expected, block, repeats, enforced, decoder } = inputs;
+        let PermitInputs { manifest, account, until, found, expected, block, enforced, decoder } = inputs;
         let session_limits = limits::explicit(manifest).ok().flatten().map(|limits| limits.in_units(&expected.units));
         let in_words = session_limits.as_ref().map(|limits| limits.in_words());
         let on_chain = enforced.limits().map(|limits| {
@@ -134,7 +132,7 @@ impl Permits {
             run_wei: expected.run_wei,
             busy_wei: cost::in_full_batch(&tipped, expected.run_wei),
             most_wei: expected.most_wei,
-            retries: Retries::new(manifest, session_limits.as_ref(), repeats, found.charges_reverts, expected.most_wei),
+            retries: Retries::new(manifest, session_limits.as_ref(), found.charges_reverts, expected.most_wei),
             tip: manifest.tip,
             tip_wei: tip.0.saturating_mul(U256::from(expected.charged_gas(&tipped))),
             full_prefund,
@@ -341,7 +339,6 @@ mod tests {
             found: &found,
             expected: &expected,
             block: &block,
-            repeats: true,
             enforced: &enforced,
             decoder: &Decoder::standard(),
         })

@@ -205,8 +205,6 @@ impl Prepared {
             expected.units = rehearsal::units(rpc, block.hash, &limits.tokens()).await;
         }
         let manifest = &plan.manifest;
-        // A missed run is retried, and a reverted run counts as missed.
-        let repeats = !manifest.overlap && manifest.late_hours != Some(0);
         let mut permits = Permits::new(PermitInputs {
             manifest,
             account: plan.wanted.account,
@@ -214,7 +212,6 @@ impl Prepared {
             found,
             expected: &expected,
             block,
-            repeats,
             enforced: &plan.enforced,
             decoder,
         });
@@ -264,6 +261,7 @@ impl Keys {
         let payer = match &sender {
             Some(sender) => sender.payer().clone(),
             None => {
+                // Without a key nothing is sent, so the account can stand in for an owner that cannot be read.
                 let owner = crate::chain::account::owner(rpc, account, block.hash).await;
                 Payer::new(rpc.clone(), owner.ok().flatten().unwrap_or(account), base_fee).await
             }

@@ -23,16 +23,17 @@ pub(super) struct Retries {
 }
 
 impl Retries {
-    /// `repeats`: whether operators retry a run. `most_wei`: the maximum cost of one attempt.
+    /// `most_wei`: the maximum cost of one attempt.
     pub(super) fn new(
         manifest: &Manifest,
         limits: Option<&SessionLimits>,
-        repeats: bool,
         charges_reverts: bool,
         most_wei: U256,
     ) -> Self {
         let pausing_within =
             if manifest.after_reverts == AfterReverts::Pause { manifest.policy.daily_fees() } else { None };
+        // A missed run is retried, and a reverted run counts as missed.
+        let repeats = !manifest.overlap && manifest.late_hours != Some(0);
         let attempts = if !repeats {
             1
         } else if pausing_within.is_some() {

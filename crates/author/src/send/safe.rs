@@ -49,7 +49,8 @@ pub(crate) async fn plan(
         reports_senders(&version),
         "--account: this Safe has version {version:?}. Before 1.3.0, the adapter would let anybody control it: upgrade it first"
     );
-    let handler = address_at(network, safe, "fallback_manager.handler.address").await?;
+    let handler_slot = keccak256("fallback_manager.handler.address");
+    let handler = Address::from_word(storage(network, safe, handler_slot.into()).await?.into());
     let adapter = if is_adapter(network, handler).await? { handler } else { adapter };
     ensure!(
         is_adapter(network, adapter).await?,
@@ -117,10 +118,6 @@ pub(crate) async fn plan(
 fn reports_senders(version: &str) -> bool {
     let numbers: Vec<u32> = version.split('.').map_while(|number| number.parse().ok()).collect();
     numbers[..] >= [1, 3][..]
-}
-
-async fn address_at(network: &Network, safe: Address, slot: &str) -> anyhow::Result<Address> {
-    Ok(Address::from_word(storage(network, safe, keccak256(slot).into()).await?.into()))
 }
 
 async fn is_adapter(network: &Network, contract: Address) -> anyhow::Result<bool> {

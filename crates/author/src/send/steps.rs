@@ -146,14 +146,9 @@ impl Steps {
 
     /// Checks that the account can pay for its operation. With `--min-deposit`, the key pays for that.
     fn check_account_can_pay(&self, account: Address, found: &OnChain, payer: &Payer) -> anyhow::Result<()> {
-        let needed = self.all.iter().find_map(|step| match step {
-            Step::Operation { calls, gas, .. } if self.sends_operation => {
-                Some(operation::prefund(self.storage, *gas, &operation::call_data(calls), self.operation_fees))
-            }
-            Step::Operation { .. } | Step::Transaction { .. } => None,
-        });
+        let needed = self.account_pays();
         let has = found.deposit.saturating_add(found.balance);
-        if let Some(needed) = needed.filter(|needed| has < *needed) {
+        if has < needed {
             // Without a key, and if the account does not expose its owner, the address is the account's own.
             let from = Some(payer.address()).filter(|address| *address != account);
             bail!(

@@ -66,7 +66,7 @@ impl Signed {
     fn failure(&self, logs: impl Iterator<Item = Log>, decoder: &Decoder) -> anyhow::Result<Option<String>> {
         let mut outcomes = OutcomeDecoder::default();
         let outcome = logs
-            .filter(|log| log.address == self.entry_point)
+            .filter(|log| log.address == self.intent.to)
             .filter_map(|log| outcomes.decode(log.topics(), &log.data.data))
             .find(|outcome| outcome.operation == self.hash)
             .context("the transaction's logs hold no result of the operation from the EntryPoint")?;

@@ -10,7 +10,7 @@ use crate::fixtures::{GLAMSTERDAM, endpoint, revert};
 fn submission(storage: StoragePrice, gas: u64) -> Signed {
     let entry_point = Address::repeat_byte(1);
     let intent = Intent { what: "publish".into(), to: entry_point, value: U256::ZERO, data: Bytes::new() };
-    Signed { intent, gas, hash: B256::repeat_byte(2), entry_point, storage }
+    Signed { intent, gas, hash: B256::repeat_byte(2), storage }
 }
 
 #[test]
@@ -40,7 +40,7 @@ async fn a_large_rehearsal_passes_only_if_the_calls_succeed() {
             actualGasUsed: U256::ZERO,
         };
         let log = event.encode_log_data();
-        let log = json!({ "address": signed.entry_point, "topics": log.topics(), "data": log.data });
+        let log = json!({ "address": signed.intent.to, "topics": log.topics(), "data": log.data });
         let rpc = endpoint(move |_, params| {
             assert_eq!(params[0]["validation"], true);
             assert_eq!(params[0]["blockStateCalls"][0]["calls"][0]["gas"], json!(U64::from(40_000_000)));

@@ -76,17 +76,9 @@ pub(crate) fn wanted(
     let account =
         manifest.account.context("`account` is not set in the manifest: which smart account does it act for?")?;
     let policy = Bytes::from(publication::policy(manifest)?.abi_encode());
-    let signed = followed.as_ref().map(|(follow, _)| follow.encode());
-    let (code, code_hash, policy_hash) = match signed {
-        Some(signed) => {
-            let hash = keccak256(&signed);
-            (signed, hash, hash)
-        }
-        None => {
-            let hash = keccak256(&code);
-            (code, hash, keccak256(&policy))
-        }
-    };
+    let code = followed.as_ref().map_or(code, |(follow, _)| follow.encode());
+    let code_hash = keccak256(&code);
+    let policy_hash = if followed.is_some() { code_hash } else { keccak256(&policy) };
     let (after, until) = publication::window(manifest)?;
     let session_key = manifest.session_key(account);
     periods::check_known(manifest)?;
