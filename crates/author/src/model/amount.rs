@@ -33,10 +33,10 @@ impl std::str::FromStr for Amount {
         let split = trimmed.find(|c: char| c.is_ascii_alphabetic()).unwrap_or(trimmed.len());
         let (number, unit) = trimmed.split_at(split);
         let number = number.trim().replace('_', "");
-        let unit = match unit {
-            "" | "wei" => "wei",
-            "gwei" => "gwei",
-            "ether" | "eth" | "ETH" => "ether",
+        let (unit, max_decimals) = match unit {
+            "" | "wei" => ("wei", 0),
+            "gwei" => ("gwei", 9),
+            "ether" | "eth" | "ETH" => ("ether", 18),
             _ => return Err(wrong()),
         };
         // The parser accepts signs and empty texts.
@@ -45,11 +45,6 @@ impl std::str::FromStr for Amount {
         }
         // The parser silently cuts off a fraction of a wei, and digits beyond the unit's precision.
         let decimals = number.split_once('.').map_or(0, |(_, decimals)| decimals.len());
-        let max_decimals = match unit {
-            "wei" => 0,
-            "gwei" => 9,
-            _ => 18,
-        };
         if decimals > max_decimals {
             return Err(wrong());
         }

@@ -3,7 +3,7 @@
 use ditto_workflow::registry::triggers::{KIND_CRON, PublishedTrigger, Trigger, TriggerError, time_zones};
 use serde_json::json;
 
-use crate::model::document::{self, Options, TriggerKind};
+use crate::model::document::{self, TriggerKind};
 
 const UTC: &str = "UTC";
 /// The index of the field for the day of the month.
@@ -20,8 +20,7 @@ pub(crate) fn trigger(schedule: &str, zone: Option<&str>) -> Result<PublishedTri
     let mut data = if has_last_day {
         fields.join(" ").into_bytes()
     } else {
-        let published =
-            document::single_trigger(TriggerKind::Cron, &json!({ "schedule": schedule }), "", &Options::default());
+        let published = document::single_trigger(TriggerKind::Cron, &json!({ "schedule": schedule }), "");
         published.map_err(|error| ("cron", error.problem))?.data
     };
     if has_last_day || zone != UTC {

@@ -5,18 +5,18 @@ use ditto_workflow::registry::crossing::{CrossingError, CrossingOption};
 use ditto_workflow::registry::triggers::{Condition, PublishedTrigger, Trigger};
 use serde_json::Value;
 
-use crate::model::document::{self, Options, TriggerKind};
-use crate::model::manifest::TriggerTable;
+use crate::model::document::{self, TriggerKind};
+use crate::model::manifest::{ManifestError, TriggerTable};
 
-/// The option for these tables, which are published as `published`. An error has the key and the problem.
+/// The option for these tables, which are published as `published`.
 pub(crate) fn option(
     tables: &[TriggerTable],
     published: &[PublishedTrigger],
-) -> Result<Option<CrossingOption>, (String, String)> {
+) -> Result<Option<CrossingOption>, ManifestError> {
     let mut crossings = (0..=u8::MAX).zip(tables).filter(|(_, table)| table.is_crossing());
     let Some((trigger, table)) = crossings.next() else { return Ok(None) };
     let key = if table.rearm_at.is_some() { "rearm_at" } else { "once_per_crossing" };
-    let wrong = |problem: String| (format!("triggers[{trigger}].{key}"), problem);
+    let wrong = |problem: String| ManifestError::new(format!("triggers[{trigger}].{key}"), problem);
     if let Some((second, _)) = crossings.next() {
         return Err(wrong(format!(
             "triggers[{second}] is a crossing too, and a workflow has only one: publish one for each"
@@ -36,7 +36,7 @@ fn level(params: &Value, value: &Value) -> Result<B256, String> {
     let unordered = || CrossingError::Unordered.to_string();
     let mut params = params.clone();
     *params.pointer_mut("/onchainCondition/value").ok_or_else(unordered)? = value.clone();
-    let published = document::single_trigger(TriggerKind::Onchain, &params, "", &Options::default());
+    let published = document::single_trigger(TriggerKind::Onchain, &params, "");
     let condition = Condition::parse(&published.map_err(|error| error.problem)?.data)?;
     condition.operands.first().and_then(|word| B256::try_from(&word[..]).ok()).ok_or_else(unordered)
 }

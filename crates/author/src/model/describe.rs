@@ -8,6 +8,7 @@ use ditto_workflow::registry::triggers::{Comparison, Condition, PublishedTrigger
 use serde_json::Value;
 
 use crate::model::decoder::{Decoder, bytes};
+use crate::model::due::Validity;
 use crate::model::manifest::{Manifest, TriggerTable};
 use crate::model::publication;
 use crate::model::tokens::{Unit, counts_token};
@@ -30,12 +31,13 @@ pub(crate) fn triggers(manifest: &Manifest) -> Vec<String> {
 /// How often and in which period it may run, in one line; `None` without such limits.
 #[must_use]
 pub(crate) fn limits(manifest: &Manifest) -> Option<String> {
+    let Validity { after, until } = Validity::of(manifest);
     let parts = [
         manifest
             .limiting_count()
             .map(|count| format!("executes {} at most", counted(count.try_into().unwrap_or(usize::MAX), "time"))),
         manifest.interval.map(|seconds| format!("{seconds} s apart at least")),
-        window(manifest.valid_after.map_or(0, |at| at.0), manifest.valid_until.map_or(0, |at| at.0)),
+        window(after, until),
     ];
     let parts: Vec<String> = parts.into_iter().flatten().collect();
     (!parts.is_empty()).then(|| parts.join(", "))
@@ -52,13 +54,10 @@ pub(crate) fn window(after: u64, until: u64) -> Option<String> {
 fn trigger(table: &TriggerTable, published: &PublishedTrigger) -> String {
     match (table, Trigger::parse(published.kind, &published.data)) {
         (TriggerTable { published: Some(one), .. }, _) => self::published(one.kind, &one.data, &Decoder::standard()),
-        (_, Ok(Trigger::Calendar(_))) => self::published(published.kind, &published.data, &Decoder::default()),
+        (TriggerTable { every: Some(_), .. }, _) | (_, Ok(Trigger::Calendar(_))) => {
+            self::published(published.kind, &published.data, &Decoder::default())
+        }
         (TriggerTable { cron: Some(schedule), .. }, _) => format!("by the clock: {schedule} (UTC)"),
-        (TriggerTable { every: Some(every), phase, .. }, _) => match phase {
-            None | Some(0) if *every == 1 => EVERY_SLOT.to_owned(),
-            None | Some(0) => format!("every {every} slots"),
-            Some(phase) => format!("every {every} slots, phase {phase}"),
-        },
         (TriggerTable { feed: Some(name), .. }, _) => feed_trigger(name),
         (TriggerTable { event: Some(params), .. }, _) => event(params),
         (TriggerTable { onchain: Some(params), .. }, Ok(Trigger::Condition(condition))) => {

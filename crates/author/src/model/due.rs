@@ -27,6 +27,12 @@ pub(crate) struct Validity {
     pub until: u64,
 }
 
+impl Validity {
+    pub(crate) fn of(manifest: &Manifest) -> Self {
+        Self { after: manifest.valid_after.map_or(0, |at| at.0), until: manifest.valid_until.map_or(0, |at| at.0) }
+    }
+}
+
 /// A slot, and the time at which it begins.
 pub(crate) type DueSlot = (Slot, DateTime<Utc>);
 
@@ -43,9 +49,7 @@ pub(crate) fn next(manifest: &Manifest, triggers: &[PublishedTrigger], now: u64,
     if manifest.triggers.iter().any(|table| table.feed.is_some()) {
         return None;
     }
-    let after = manifest.valid_after.map_or(0, |instant| instant.0);
-    let until = manifest.valid_until.map_or(0, |instant| instant.0);
-    next_unpublished(triggers, Validity { after, until }, manifest.network, now, count)
+    next_unpublished(triggers, Validity::of(manifest), manifest.network, now, count)
 }
 
 /// Why a manifest's schedule is not due within a year, if it is not: all triggers must hold at once.
@@ -155,14 +159,13 @@ pub(crate) fn interval_end(workflow: &Workflow, last: Option<u64>) -> u64 {
 #[must_use]
 pub(crate) fn in_a_day(manifest: &Manifest, now: u64) -> Option<u64> {
     let mut clocks = publication::triggers(manifest).ok()?;
-    let after = manifest.valid_after.map_or(0, |instant| instant.0);
     let last = now.saturating_add(DAY - 1);
     let until = manifest.valid_until.map_or(last, |instant| instant.0.min(last));
     clocks.retain(|trigger| !matches!(trigger.kind, KIND_EVENT | KIND_CONDITION));
     if !clocks.iter().any(|trigger| matches!(trigger.kind, KIND_CRON | KIND_INTERVAL)) {
         clocks.push(PublishedTrigger { kind: KIND_INTERVAL, data: (1_u64, 0_u64).abi_encode() });
     }
-    let validity = Validity { after, until };
+    let validity = Validity { until, ..Validity::of(manifest) };
     // No slot is shorter than a second.
     let runs = |clocks: &[PublishedTrigger]| {
         next_unpublished(clocks, validity, manifest.network, now, DAY as usize).map(|due| due.len() as u64)

@@ -56,13 +56,7 @@ pub(crate) fn add_grant(
         manifest.late_hours.get_or_insert(MAX_LATE_HOURS);
     }
     manifest.policy.enforce_on_chain = Some(true);
-    manifest.policy.allow.push(AllowTable {
-        target: MANAGER,
-        call: Some(redeemDelegationsCall::SIGNATURE.into()),
-        max_value: Default::default(),
-        bounds: serde_json::Map::new(),
-        budget: None,
-    });
+    manifest.policy.allow.push(AllowTable::new(MANAGER, redeemDelegationsCall::SIGNATURE));
     Ok(())
 }
 

@@ -13,7 +13,8 @@ use ditto_workflow::registry::triggers::{
     EventFilter, KIND_INTERVAL, KIND_LIMIT, MAX_TRIGGERS, PublishedTrigger, Trigger,
 };
 
-use crate::model::document::{self, Options, TriggerKind};
+use crate::model::document::{self, MILLISECONDS, TriggerKind};
+use crate::model::due::Validity;
 use crate::model::manifest::{AllowTable, Manifest, ManifestError, OnFailure, TriggerTable, selector};
 use crate::model::{calendar, crossing, limits, schedule, urgency};
 
@@ -21,8 +22,6 @@ use crate::model::{calendar, crossing, limits, schedule, urgency};
 pub(crate) const MAX_POLICY: usize = 24 * 1024;
 /// The registry's limit on the arguments, in bytes.
 pub(crate) const MAX_ARGS: usize = 8 * 1024;
-/// Upper bound for timestamps: in seconds, it is the year 5138.
-const LATEST: u64 = 100_000_000_000;
 
 /// The published triggers, the limits last. Operators must be able to read each of them.
 ///
@@ -33,10 +32,9 @@ pub(crate) fn triggers(manifest: &Manifest) -> Result<Vec<PublishedTrigger>, Man
         let problem = "there is none, so it would never run: add a `triggers` entry with `cron` or `every`";
         return Err(ManifestError::new("triggers", problem));
     }
-    let options = Options { target_chain: manifest.target_chain, ..Options::default() };
     let mut published = Vec::with_capacity(manifest.triggers.len() + 1);
     for (index, table) in manifest.triggers.iter().enumerate() {
-        let trigger = trigger(index, table, &options)?;
+        let trigger = trigger(index, table)?;
         check_chain_is_listed(index, &trigger, manifest)?;
         published.push(trigger);
     }
@@ -76,12 +74,11 @@ fn check_chain_is_listed(index: usize, published: &PublishedTrigger, manifest: &
     Err(ManifestError::new(format!("triggers[{index}].{kind}.chainId"), problem))
 }
 
-fn trigger(index: usize, table: &TriggerTable, options: &Options) -> Result<PublishedTrigger, ManifestError> {
+fn trigger(index: usize, table: &TriggerTable) -> Result<PublishedTrigger, ManifestError> {
     let wrong = |problem: String| ManifestError::new(format!("triggers[{index}]"), problem);
     let from_params = |kind: TriggerKind, name: &str, params: &serde_json::Value| {
         let path = format!("triggers[{index}].{name}");
-        document::single_trigger(kind, params, &path, options)
-            .map_err(|error| ManifestError::new(error.path, error.problem))
+        document::single_trigger(kind, params, &path).map_err(|error| ManifestError::new(error.path, error.problem))
     };
     if table.time_zone.is_some() && table.cron.is_none() {
         return Err(wrong("only a schedule has a `time_zone`: move it next to `cron`".into()));
@@ -260,7 +257,6 @@ pub(crate) fn crossing_option(manifest: &Manifest) -> Result<Option<CrossingOpti
         return Ok(None);
     }
     crossing::option(&manifest.triggers, &triggers(manifest)?)
-        .map_err(|(key, problem)| ManifestError::new(key, problem))
 }
 
 /// Values of a publication that the manifest does not contain.
@@ -287,7 +283,7 @@ pub(crate) fn published_args(manifest: &Manifest, beside: Beside) -> Result<Stri
             let problem = "`count` is 0: leave the line out where nothing was executed before";
             return Err(ManifestError::new("earlier", problem));
         }
-        Some(table) if table.last.0 >= LATEST => return Err(milliseconds_error("earlier.last", table.last.0)),
+        Some(table) if table.last.0 >= MILLISECONDS => return Err(milliseconds_error("earlier.last", table.last.0)),
         Some(table) => options::Successes { count: table.count, last: table.last.0 },
         None => counted,
     };
@@ -367,10 +363,9 @@ fn milliseconds_error(key: &str, number: u64) -> ManifestError {
 /// # Errors
 /// When it is empty, or so far in the future that it must be in milliseconds.
 pub(crate) fn window(manifest: &Manifest) -> Result<(u64, u64), ManifestError> {
-    let after = manifest.valid_after.map_or(0, |instant| instant.0);
-    let until = manifest.valid_until.map_or(0, |instant| instant.0);
+    let Validity { after, until } = Validity::of(manifest);
     for (key, seconds) in [("valid_after", after), ("valid_until", until)] {
-        if seconds >= LATEST {
+        if seconds >= MILLISECONDS {
             return Err(milliseconds_error(key, seconds));
         }
     }

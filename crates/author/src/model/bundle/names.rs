@@ -47,10 +47,7 @@ impl Names {
             }
             for import in &module.imports {
                 for Binding { local, imported, is_type_only } in &import.names {
-                    let key = match module.resolved.get(&import.source) {
-                        Some(from) => resolve_export(modules, *from, imported, &module.name())?,
-                        None => package(&import.source, imported),
-                    };
+                    let key = resolve_source(modules, module, &import.source, imported, &module.name())?;
                     if !is_type_only {
                         names.values.insert(key.clone());
                     }
@@ -201,14 +198,6 @@ impl Names {
     }
 }
 
-fn package(source: &str, imported: &Imported) -> Key {
-    let export = match imported {
-        Imported::Name(name) => name.clone(),
-        Imported::Everything => "*".into(),
-    };
-    Key::Package(source.to_owned(), export)
-}
-
 /// Resolves an export through all files that re-export it.
 fn resolve_export(modules: &[Module], index: usize, imported: &Imported, importer: &str) -> anyhow::Result<Key> {
     let module = &modules[index];
@@ -256,9 +245,10 @@ fn resolve_source(
     imported: &Imported,
     importer: &str,
 ) -> anyhow::Result<Key> {
-    match module.resolved.get(source) {
-        Some(from) => resolve_export(modules, *from, imported, importer),
-        None => Ok(package(source, imported)),
+    match (module.resolved.get(source), imported) {
+        (Some(from), _) => resolve_export(modules, *from, imported, importer),
+        (None, Imported::Name(name)) => Ok(Key::Package(source.to_owned(), name.clone())),
+        (None, Imported::Everything) => Ok(Key::Package(source.to_owned(), "*".into())),
     }
 }
 

@@ -15,8 +15,6 @@ pub(crate) struct Signature {
     pub(crate) function: Function,
     pub(crate) inputs: Vec<DynSolType>,
     pub(crate) outputs: Vec<DynSolType>,
-    /// Whether the signature states return types.
-    pub(crate) returns: bool,
 }
 
 /// Reads a function's signature.
@@ -31,8 +29,7 @@ pub(crate) fn function(field: &Field<'_>) -> Result<Signature, ImportError> {
     };
     let inputs = types(&function.inputs).map_err(wrong)?;
     let outputs = types(&function.outputs).map_err(wrong)?;
-    let returns = !outputs.is_empty();
-    Ok(Signature { function, inputs, outputs, returns })
+    Ok(Signature { function, inputs, outputs })
 }
 
 /// Reads an event's signature; the types are those of its parameters.

@@ -48,8 +48,7 @@ pub(crate) fn read(
     let values = jobs::arguments(&signature, params)?;
     let data = signature.function.abi_encode_input(&values).map_err(|error| abi_field.wrong(error.to_string()))?;
     if let Some(field) = params.optional("value")
-        && values::word(&DynSolType::Uint(256), field.value()).map_err(|problem| field.wrong(problem))?
-            != Some(B256::ZERO)
+        && !jobs::wei(&field)?.is_zero()
     {
         return Err(field.wrong("a condition only reads, so it sends nothing: remove it"));
     }
@@ -64,13 +63,11 @@ pub(crate) fn read(
         }
         (None, _) => 0,
     };
-    // A result of dynamic size has one word in the head: its offset.
-    let head_words = |ty: &DynSolType| if ty.is_dynamic() { 1 } else { ty.minimum_words() };
-    let position = signature.outputs.iter().take(index).map(head_words).fold(0, usize::saturating_add);
+    let position = signature.outputs.iter().take(index).map(values::head_words).fold(0, usize::saturating_add);
     let position = u8::try_from(position).map_err(|_| abi_field.wrong("the result is beyond the first 256 words"))?;
     let ty = signature.outputs.get(index).unwrap_or(&DynSolType::Bool);
     let (comparison, operands) = match params.optional("onchainCondition") {
-        Some(condition) => read_comparison(&condition, ty, signature.returns)?,
+        Some(condition) => read_comparison(&condition, ty, !signature.outputs.is_empty())?,
         None if *ty == DynSolType::Bool => (Comparison::Equal, vec![B256::with_last_byte(1).into()]),
         None => {
             let problem = "it is missing, and the function does not return a boolean: say what its result must be";

@@ -3,8 +3,10 @@
 use alloy::primitives::Address;
 use serde_json::Value;
 
+use crate::model::document::values;
+
 /// Maximum number of characters of the document that an error shows.
-const SHOWN: usize = 80;
+pub(super) const SHOWN: usize = 80;
 
 /// Why a document cannot be imported.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -52,10 +54,7 @@ impl<'a> Field<'a> {
     }
 
     fn expected(&self, wanted: &str) -> ImportError {
-        let text = self.value.to_string();
-        let shown: String = text.chars().take(SHOWN).collect();
-        let more = if shown.len() < text.len() { "…" } else { "" };
-        self.wrong(format!("{shown}{more} is not {wanted}"))
+        self.wrong(values::expected(wanted, self.value))
     }
 
     fn child_path(&self, name: &str) -> String {
@@ -122,8 +121,6 @@ impl<'a> Field<'a> {
     }
 
     pub(crate) fn address(&self) -> Result<Address, ImportError> {
-        let text = self.value.as_str().unwrap_or_default();
-        let address = if text.len() == 42 && text.starts_with("0x") { text.parse().ok() } else { None };
-        address.ok_or_else(|| self.expected("an address: 0x and 40 hexadecimal digits"))
+        values::address(self.value).map_err(|problem| self.wrong(problem))
     }
 }

@@ -5,7 +5,7 @@ use chrono::DateTime;
 use serde_json::{Map, Value, json};
 
 /// The year 5138 in seconds. Larger numbers are milliseconds.
-const MILLISECONDS: u64 = 100_000_000_000;
+pub(crate) const MILLISECONDS: u64 = 100_000_000_000;
 /// Schedules by name.
 const NAMED: [(&str, &str); 7] = [
     ("@hourly", "0 * * * *"),

@@ -1,6 +1,5 @@
 //! Jobs of documents: lists of `{target, abi, args, value}`, converted into calls.
 
-use std::borrow::Cow;
 use std::collections::{BTreeMap, HashSet};
 
 use alloy::dyn_abi::{DynSolType, DynSolValue, JsonAbiExt};
@@ -93,14 +92,7 @@ fn call(step: &Field<'_>) -> Result<Call, ImportError> {
         return Err(target
             .wrong("nobody has the key of the zero address, and no contract is there: write the target's or recipient's address"));
     }
-    let value = match step.optional("value") {
-        None => U256::ZERO,
-        Some(field) => match values::value(&DynSolType::Uint(256), field.value()) {
-            Ok(DynSolValue::Uint(value, _)) => value,
-            Ok(_) => U256::ZERO,
-            Err(problem) => return Err(field.wrong(problem)),
-        },
-    };
+    let value = step.optional("value").map_or(Ok(U256::ZERO), |field| wei(&field))?;
     let abi_field = step.required("abi")?;
     let data = if abi_field.value() == "" {
         if let Some(args) = step.optional("args")
@@ -115,6 +107,12 @@ fn call(step: &Field<'_>) -> Result<Call, ImportError> {
         signature.function.abi_encode_input(&values).map_err(|error| abi_field.wrong(error.to_string()))?
     };
     Ok(Call { to: to.into(), value: value.to_be_bytes(), data })
+}
+
+/// Reads the `value` of a step or a condition.
+pub(super) fn wei(field: &Field<'_>) -> Result<U256, ImportError> {
+    let word = values::word(&DynSolType::Uint(256), field.value()).map_err(|problem| field.wrong(problem))?;
+    Ok(word.map_or(U256::ZERO, |word| U256::from_be_bytes(word.0)))
 }
 
 /// Converts `args` into values for the signature's parameters.
@@ -141,9 +139,9 @@ pub(crate) fn arguments(signature: &Signature, parent: &Field<'_>) -> Result<Vec
 }
 
 /// Converts a struct that is written as an object, as viem accepts it, into a list in the signature's order.
-fn order_fields<'a>(param: &Param, value: &'a Value) -> Result<Cow<'a, Value>, String> {
+fn order_fields(param: &Param, value: &Value) -> Result<Value, String> {
     if param.components.is_empty() {
-        return Ok(Cow::Borrowed(value));
+        return Ok(value.clone());
     }
     match value {
         Value::Object(entries) => {
@@ -153,25 +151,24 @@ fn order_fields<'a>(param: &Param, value: &'a Value) -> Result<Cow<'a, Value>, S
             }
             let field = |field: &Param| {
                 let value = entries.get(&field.name).ok_or_else(|| format!("its field {:?} is missing", field.name))?;
-                order_fields(field, value).map(Cow::into_owned)
+                order_fields(field, value)
             };
-            param.components.iter().map(field).collect::<Result<_, _>>().map(|fields| Cow::Owned(Value::Array(fields)))
+            param.components.iter().map(field).collect()
         }
         // A list of structs, or a struct written as a list of its fields.
         Value::Array(items) if param.ty == "tuple" => {
             let ordered = items.iter().enumerate().map(|(at, item)| match param.components.get(at) {
-                Some(field) => order_fields(field, item).map(Cow::into_owned),
+                Some(field) => order_fields(field, item),
                 None => Ok(item.clone()),
             });
-            ordered.collect::<Result<_, _>>().map(|items| Cow::Owned(Value::Array(items)))
+            ordered.collect()
         }
         Value::Array(items) => {
             let inner = param.ty.rfind('[').map_or("tuple", |at| &param.ty[..at]);
             let element = Param { ty: inner.to_owned(), ..param.clone() };
-            let ordered = items.iter().map(|item| order_fields(&element, item).map(Cow::into_owned));
-            ordered.collect::<Result<_, _>>().map(|items| Cow::Owned(Value::Array(items)))
+            items.iter().map(|item| order_fields(&element, item)).collect()
         }
-        _ => Ok(Cow::Borrowed(value)),
+        _ => Ok(value.clone()),
     }
 }
 

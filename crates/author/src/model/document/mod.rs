@@ -25,7 +25,6 @@ pub(crate) mod schema;
 pub(crate) mod signature;
 mod values;
 
-use alloy::dyn_abi::DynSolType;
 use alloy::primitives::{Address, B256, U256, keccak256};
 use alloy::sol_types::SolValue;
 use ditto_sandbox_api::Call;
@@ -38,25 +37,12 @@ use ditto_workflow::registry::triggers::{
 use serde_json::Value;
 
 use self::condition::DefaultResult;
-pub(crate) use self::condition::implied_result;
-pub(crate) use self::condition::unnamed_result;
+pub(crate) use self::condition::{implied_result, unnamed_result};
 use self::field::Field;
 pub use self::field::ImportError;
+pub(crate) use self::forms::{MILLISECONDS, any_of};
 pub(crate) use self::schedule::mistake as schedule_mistake;
-
-/// A value as the word that represents it in call data; `None` for types without such a word.
-///
-/// # Errors
-/// Describes the expected value.
-pub(crate) fn word(ty: &DynSolType, value: &Value) -> Result<Option<B256>, String> {
-    values::word(ty, value)
-}
-
-/// A schedule that is due when any of these is, if there is one.
-#[must_use]
-pub(crate) fn any_of(schedules: &[&str]) -> Option<String> {
-    forms::any_of(schedules)
-}
+pub(crate) use self::values::{head_words, word};
 
 /// Longest document, in bytes.
 pub(crate) const MAX_DOCUMENT: usize = 256 * 1024;
@@ -189,13 +175,8 @@ pub(crate) fn chains(document: &[u8]) -> Result<Vec<u64>, ImportError> {
 ///
 /// # Errors
 /// Names the field by its path, and the fix.
-pub(crate) fn single_trigger(
-    kind: TriggerKind,
-    params: &Value,
-    path: &str,
-    options: &Options,
-) -> Result<PublishedTrigger, ImportError> {
-    published(kind, &Field::named(params, path), options, DefaultResult::FirstUnlessPrice)
+pub(crate) fn single_trigger(kind: TriggerKind, params: &Value, path: &str) -> Result<PublishedTrigger, ImportError> {
+    published(kind, &Field::named(params, path), &Options::default(), DefaultResult::FirstUnlessPrice)
 }
 
 /// Reads a job's steps at `path`, `[{target, abi, args?, value?}]`, and returns the calls and the code to publish.
@@ -228,12 +209,10 @@ pub(crate) fn parse(document: &[u8]) -> Result<Value, ImportError> {
 
 /// First and last second of the validity, or zero.
 fn window(workflow: &Field<'_>) -> Result<(u64, u64), ImportError> {
-    // A larger number is in milliseconds: in seconds it would be the year 5138.
-    const LATEST: u64 = 100_000_000_000;
     let seconds = |name| {
         let Some(field) = workflow.optional(name) else { return Ok(0) };
         match field.positive()? {
-            seconds if seconds < LATEST => Ok(seconds),
+            seconds if seconds < MILLISECONDS => Ok(seconds),
             found => Err(field.wrong(format!("{found} looks like milliseconds: write Unix seconds"))),
         }
     };

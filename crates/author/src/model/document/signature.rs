@@ -57,14 +57,14 @@ pub(crate) fn function(text: &str, structs: &Structs) -> Result<Function, String
     }
     let mut reader = Reader::new(text, structs)?;
     let name = reader.item("function")?.to_owned();
-    let inputs = reader.params()?;
+    let inputs = reader.plain_params()?;
     let mut outputs = Vec::new();
     let mut state_mutability = StateMutability::NonPayable;
     while let Some(word) = reader.word() {
         match word {
             "returns" => {
                 reader.expect('(')?;
-                outputs = reader.params()?;
+                outputs = reader.plain_params()?;
             }
             "view" => state_mutability = StateMutability::View,
             word if MODIFIERS.contains(&word) => {}
@@ -72,8 +72,6 @@ pub(crate) fn function(text: &str, structs: &Structs) -> Result<Function, String
         }
     }
     reader.end()?;
-    let inputs = inputs.into_iter().map(|(param, _)| param).collect();
-    let outputs = outputs.into_iter().map(|(param, _)| param).collect();
     Ok(Function { name, inputs, outputs, state_mutability })
 }
 
@@ -122,7 +120,7 @@ pub(crate) fn error(text: &str, structs: &Structs) -> Result<Error, String> {
     }
     let mut reader = Reader::new(text, structs)?;
     let name = reader.item("error")?.to_owned();
-    let inputs = reader.params()?.into_iter().map(|(param, _)| param).collect();
+    let inputs = reader.plain_params()?;
     reader.end()?;
     Ok(Error { name, inputs })
 }
@@ -243,6 +241,11 @@ impl<'a> Reader<'a> {
         }
     }
 
+    /// Like [`Self::params`], where `indexed` has no meaning.
+    fn plain_params(&mut self) -> Result<Vec<Param>, String> {
+        Ok(self.params()?.into_iter().map(|(param, _)| param).collect())
+    }
+
     /// Reads a parameter, and whether it is indexed.
     fn param(&mut self) -> Result<(Param, bool), String> {
         let (mut ty, components) = self.base()?;
@@ -268,16 +271,12 @@ impl<'a> Reader<'a> {
 
     /// Reads a type without its list brackets; for a struct, with its fields.
     fn base(&mut self) -> Result<(String, Vec<Param>), String> {
-        let tuple = |reader: &mut Self| {
-            let fields = reader.params()?.into_iter().map(|(field, _)| field).collect();
-            Ok(("tuple".to_owned(), fields))
-        };
         if self.eat('(') {
-            return tuple(self);
+            return Ok(("tuple".into(), self.plain_params()?));
         }
         let missing = self.missing("a type");
         match self.word().ok_or(missing)? {
-            "tuple" if self.eat('(') => tuple(self),
+            "tuple" if self.eat('(') => Ok(("tuple".into(), self.plain_params()?)),
             "uint" => Ok(("uint256".into(), Vec::new())),
             "int" => Ok(("int256".into(), Vec::new())),
             name => match self.structs.0.get(name) {

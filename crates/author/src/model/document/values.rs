@@ -5,6 +5,8 @@ use alloy::dyn_abi::{DynSolType, DynSolValue};
 use alloy::primitives::{Address, B256, I256, U256, keccak256};
 use serde_json::Value;
 
+use crate::model::document::field::SHOWN;
+
 /// Maximum length of a number, including the sign and `0x`. Binary notation is not supported.
 const MAX_DIGITS: usize = 80;
 /// Maximum number of elements of all lists in one value together.
@@ -28,6 +30,16 @@ pub(crate) fn topic(ty: &DynSolType, json: &Value) -> Result<B256, String> {
         DynSolValue::String(text) => Ok(keccak256(text)),
         other => other.as_word().ok_or_else(|| format!("filters cannot use a {}", ty.sol_type_name())),
     }
+}
+
+pub(super) fn address(json: &Value) -> Result<Address, String> {
+    let text = json.as_str().filter(|text| text.len() == 42 && text.starts_with("0x"));
+    text.and_then(|text| text.parse().ok()).ok_or_else(|| expected("an address: 0x and 40 hexadecimal digits", json))
+}
+
+/// The number of words that a value takes in the head of the ABI encoding. A dynamic value has only its offset there.
+pub(crate) fn head_words(ty: &DynSolType) -> usize {
+    if ty.is_dynamic() { 1 } else { ty.minimum_words() }
 }
 
 fn convert(ty: &DynSolType, json: &Value, elements_left: &mut usize) -> Result<DynSolValue, String> {
@@ -57,11 +69,7 @@ fn convert(ty: &DynSolType, json: &Value, elements_left: &mut usize) -> Result<D
             }
             Ok(DynSolValue::Int(number, *bits))
         }
-        DynSolType::Address => {
-            let text = json.as_str().filter(|text| text.len() == 42 && text.starts_with("0x"));
-            let address = text.and_then(|text| text.parse::<Address>().ok());
-            address.map(DynSolValue::Address).ok_or_else(|| expected("an address: 0x and 40 hexadecimal digits", json))
-        }
+        DynSolType::Address => address(json).map(DynSolValue::Address),
         DynSolType::FixedBytes(size) => {
             let bytes = hex(json).filter(|bytes| bytes.len() == *size);
             let bytes = bytes.ok_or_else(|| expected(&format!("{size} bytes in hexadecimal, with 0x"), json))?;
@@ -183,9 +191,9 @@ fn hex(json: &Value) -> Option<Vec<u8>> {
     alloy::hex::decode(digits).ok()
 }
 
-fn expected(wanted: &str, json: &Value) -> String {
+pub(super) fn expected(wanted: &str, json: &Value) -> String {
     let text = json.to_string();
-    let shown: String = text.chars().take(80).collect();
+    let shown: String = text.chars().take(SHOWN).collect();
     format!("{shown}{} is not {wanted}", if shown.len() < text.len() { "…" } else { "" })
 }
 

@@ -12,8 +12,8 @@ use crate::model::amount::Amount;
 use crate::model::daily_runs;
 use crate::model::declared::declared;
 use crate::model::erc20::TRANSFER;
-use crate::model::limits::describe::word;
 use crate::model::limits::enforced::{Enforced, Reason, fee_limit};
+use crate::model::limits::onchain::word;
 use crate::model::limits::{Allowed, DAY_BITS, ETHER, Entry, entries};
 use crate::model::manifest::{AfterReverts, AllowTable, BudgetTable, Manifest, ManifestError, function, selector_of};
 use crate::model::payments::Summary;
@@ -83,7 +83,7 @@ impl Work {
         match self {
             Self::Steps(calls) => {
                 let own = calls.iter().filter(|call| entry.allows(call));
-                own.filter_map(|call| word(call, argument)).fold(U256::ZERO, U256::saturating_add)
+                own.filter_map(|call| word(&call.data, argument)).fold(U256::ZERO, U256::saturating_add)
             }
             // A payroll's transfers have their budget already.
             Self::Payroll(_) => U256::ZERO,

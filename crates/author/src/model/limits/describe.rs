@@ -6,6 +6,7 @@ use ditto_sandbox_api::Call;
 
 use crate::model::amount::Amount;
 use crate::model::decoder::bytes;
+use crate::model::limits::onchain::{are_within, word};
 use crate::model::limits::{Allowed, Argument, Bound, Budget, Entry, SessionLimits};
 use crate::model::units::counted;
 
@@ -13,10 +14,10 @@ impl SessionLimits {
     /// One line for each call with a limit, and one each for ether and gas; none if everything that the policy allows is possible.
     #[must_use]
     pub(crate) fn in_words(&self) -> Vec<String> {
-        let limited = self.entries.iter().filter(|entry| !entry.bounds.is_empty() || entry.budget.is_some());
+        let limited = self.entries.iter().filter(|entry| entry.is_limited());
         let words = |entry: &Entry| {
-            let bounds = entry.bounds.iter().map(|bound| format!("`{}` {}", bound.argument.name, entry.allowed(bound)));
-            let parts: Vec<String> = bounds.chain(entry.budget.as_ref().map(|budget| entry.spending(budget))).collect();
+            let mut parts = entry.bounds_in_words();
+            parts.extend(entry.budget.as_ref().map(|budget| entry.spending(budget)));
             format!("{}: {}", entry.called(), parts.join("; "))
         };
         let fees = self.fees.map(|most| format!("gas: in all {} a day, by the operations' gas limits", Amount(most)));
@@ -116,8 +117,11 @@ impl Entry {
         self.is_for(call) && self.bounds.iter().all(|bound| bound.fits(call))
     }
 
-    pub(super) fn allowed(&self, bound: &Bound) -> String {
-        self.in_words(&bound.argument.kind, &bound.allowed)
+    pub(super) fn bounds_in_words(&self) -> Vec<String> {
+        let words = |Bound { argument, allowed }: &Bound| {
+            format!("`{}` {}", argument.name, self.in_words(&argument.kind, allowed))
+        };
+        self.bounds.iter().map(words).collect()
     }
 
     fn in_words(&self, kind: &DynSolType, allowed: &Allowed) -> String {
@@ -171,10 +175,7 @@ impl Entry {
 impl Bound {
     fn fits(&self, call: &Call) -> bool {
         match &self.allowed {
-            Allowed::Call { call: inner, .. } => inner
-                .rules()
-                .iter()
-                .all(|rule| word(call, rule.number).is_some_and(|word| (rule.least..=rule.most).contains(&word))),
+            Allowed::Call { call: inner, .. } => are_within(&inner.rules(), &call.data),
             allowed => self.argument.read(call).is_some_and(|word| allowed.fits(word)),
         }
     }
@@ -182,12 +183,6 @@ impl Bound {
 
 impl Argument {
     fn read(&self, call: &Call) -> Option<U256> {
-        word(call, self.word)
+        word(&call.data, self.word)
     }
-}
-
-/// The word with this index after the selector.
-pub(super) fn word(call: &Call, number: u16) -> Option<U256> {
-    let at = 4 + 32 * usize::from(number);
-    call.data.get(at..at + 32).map(U256::from_be_slice)
 }

@@ -9,7 +9,8 @@ use alloy::primitives::{FixedBytes, U256};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::ArgumentRule;
 use serde_json::Value;
 
-use crate::model::limits::{Allowed, Argument, Bound, ETHER, head_words};
+use crate::model::document::head_words;
+use crate::model::limits::{Allowed, Argument, Bound, ETHER, kinds_of};
 use crate::model::manifest::{function, selector_of};
 
 /// A selector is the first four bytes of its word, and these bits follow it.
@@ -63,8 +64,7 @@ pub(super) fn bound(inputs: &[Param], at: usize, name: &str, value: &Value) -> R
         ));
     };
     let selector = selector_of(written)?;
-    let kinds = inputs.iter().map(|input| DynSolType::parse(&input.selector_type()).map_err(|error| error.to_string()));
-    let kinds: Vec<DynSolType> = kinds.collect::<Result<_, _>>()?;
+    let kinds = kinds_of(inputs)?;
     if kinds[..at].iter().any(DynSolType::is_dynamic) {
         return Err(format!(
             "an argument before `{name}` has no fixed length, so the contract cannot know where its data begins"

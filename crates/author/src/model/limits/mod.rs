@@ -25,7 +25,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::{self, Limits
 use serde_json::Value;
 
 use crate::model::amount::Amount;
-use crate::model::document;
+use crate::model::document::{self, head_words};
 use crate::model::limits::inner_call::InnerCall;
 use crate::model::manifest::{AllowTable, BudgetTable, Manifest, ManifestError};
 use crate::model::tokens::{Unit, counts_token};
@@ -103,8 +103,11 @@ impl SessionLimits {
     /// itself.
     #[must_use]
     pub(crate) fn tokens(&self) -> Vec<Address> {
-        let is_limited = |entry: &&Entry| entry.budget.is_some() || !entry.bounds.is_empty();
-        self.entries.iter().filter(|entry| entry.counts_token()).filter(is_limited).map(|entry| entry.target).collect()
+        self.entries
+            .iter()
+            .filter(|entry| entry.counts_token() && entry.is_limited())
+            .map(|entry| entry.target)
+            .collect()
     }
 
     /// The same limits, with these tokens' amounts in their units.
@@ -145,6 +148,10 @@ impl Allowed {
 }
 
 impl Entry {
+    fn is_limited(&self) -> bool {
+        self.budget.is_some() || !self.bounds.is_empty()
+    }
+
     fn counts_token(&self) -> bool {
         self.name.as_deref().is_some_and(counts_token)
     }
@@ -306,11 +313,7 @@ fn argument(inputs: &[Param], path: &str) -> Result<Argument, String> {
     let mut names = path.split('.').peekable();
     while let Some(name) = names.next() {
         let at = index_of(inputs, name)?;
-        let kinds: Vec<DynSolType> = inputs
-            .iter()
-            .take(at + 1)
-            .map(|input| DynSolType::parse(&input.selector_type()).map_err(|error| error.to_string()))
-            .collect::<Result<_, _>>()?;
+        let kinds = kinds_of(&inputs[..=at])?;
         let Some((kind, earlier)) = kinds.split_last() else { break };
         before = earlier.iter().map(head_words).fold(before, usize::saturating_add);
         if kind.is_dynamic() {
@@ -330,9 +333,8 @@ fn argument(inputs: &[Param], path: &str) -> Result<Argument, String> {
     Err("name an argument".into())
 }
 
-/// The number of words that a value takes in the head of the ABI encoding. A dynamic value has only its offset there.
-fn head_words(kind: &DynSolType) -> usize {
-    if kind.is_dynamic() { 1 } else { kind.minimum_words() }
+fn kinds_of(inputs: &[Param]) -> Result<Vec<DynSolType>, String> {
+    inputs.iter().map(|input| DynSolType::parse(&input.selector_type()).map_err(|error| error.to_string())).collect()
 }
 
 fn index_of(inputs: &[Param], name: &str) -> Result<usize, String> {

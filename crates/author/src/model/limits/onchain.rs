@@ -1,7 +1,7 @@
 //! The session's limits on the chain, and whether they allow a run's calls: `SessionLimits.sol` in Rust.
 
 use alloy::primitives::{Address, FixedBytes, U256};
-use ditto_chain::bindings::validator_module::DittoValidatorModule::{CallRule, Limits};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, CallRule, Limits};
 
 use crate::model::amount::Amount;
 use crate::model::limits::ETHER;
@@ -70,28 +70,40 @@ pub(crate) fn refused_fee(limits: &Limits, today: &[U256], fee: U256) -> Option<
 /// Whether a call, as opposed to the fee, can take from a daily budget.
 #[must_use]
 pub(crate) fn has_daily_budget(limits: &Limits) -> bool {
-    let of_calls = limits.rules.iter().filter(|rule| !rule.target.is_zero());
-    let mut budgets = of_calls.filter_map(|rule| limits.budgets.get(usize::from(rule.budget).checked_sub(1)?));
-    budgets.any(|budget| !budget.maxPerDay.is_zero())
+    limits.rules.iter().any(|rule| !rule.target.is_zero() && is_daily(limits, rule))
+}
+
+/// Whether a rule takes from a daily budget.
+pub(super) fn is_daily(limits: &Limits, rule: &CallRule) -> bool {
+    let budget = usize::from(rule.budget).checked_sub(1).and_then(|index| limits.budgets.get(index));
+    budget.is_some_and(|budget| !budget.maxPerDay.is_zero())
 }
 
 fn fits(rule: &CallRule, to: Address, value: U256, data: &[u8]) -> bool {
     let selector = data.first_chunk::<4>().map_or(FixedBytes::ZERO, FixedBytes::from);
-    let within = |number, least: U256, most: U256| word(data, number).is_some_and(|word| least <= word && word <= most);
-    let is_listed =
-        |address: &Address| word(data, rule.recipientArgument) == Some(U256::from_be_bytes(address.into_word().0));
     // The rule for the zero address is that of the fee.
     rule.target == to
         && !to.is_zero()
         && rule.selector == selector
         && (data.is_empty() || !selector.is_zero())
         && value <= rule.maxValue
-        && rule.arguments.iter().all(|argument| within(argument.number, argument.least, argument.most))
-        && (rule.recipients.is_empty() || rule.recipients.iter().any(is_listed))
+        && allows_arguments(rule, data)
+}
+
+/// Whether a rule allows the arguments in a call's data.
+pub(super) fn allows_arguments(rule: &CallRule, data: &[u8]) -> bool {
+    let is_listed =
+        |address: &Address| word(data, rule.recipientArgument) == Some(U256::from_be_bytes(address.into_word().0));
+    are_within(&rule.arguments, data) && (rule.recipients.is_empty() || rule.recipients.iter().any(is_listed))
+}
+
+/// Whether a call's data has a word in each of these ranges.
+pub(super) fn are_within(ranges: &[ArgumentRule], data: &[u8]) -> bool {
+    ranges.iter().all(|range| word(data, range.number).is_some_and(|word| (range.least..=range.most).contains(&word)))
 }
 
 /// The word with this index after the selector.
-fn word(data: &[u8], number: u16) -> Option<U256> {
+pub(super) fn word(data: &[u8], number: u16) -> Option<U256> {
     let at = 4 + 32 * usize::from(number);
     data.get(at..at + 32).map(U256::from_be_slice)
 }

@@ -113,9 +113,7 @@ fn allowed(entry: &Entry, units: &Units, enforced: Option<&Limits>) -> String {
         Some(function) => match token_action(entry.selector.0, &name(target, units), parties) {
             Some(action) => action,
             None if is_enforced && !entry.bounds.is_empty() => {
-                let bounds =
-                    entry.bounds.iter().map(|bound| format!("`{}` {}", bound.argument.name, entry.allowed(bound)));
-                format!("call {function} of {target} if {}", Vec::from_iter(bounds).join(" and "))
+                format!("call {function} of {target} if {}", entry.bounds_in_words().join(" and "))
             }
             None => format!("call {function} of {target}"),
         },

@@ -8,6 +8,7 @@ use ditto_sandbox_api::Call;
 use crate::model::declared::declared;
 use crate::model::grant::MANAGER;
 use crate::model::limits::encoded::MAX_RULES;
+use crate::model::limits::onchain::{allows_arguments, is_daily};
 use crate::model::manifest::{AllowTable, Manifest, selector};
 
 /// Maximum number of argument rules and listed recipients in the narrowed limits. Each costs a run up to 800 gas.
@@ -48,7 +49,7 @@ fn exact_rules(rule: &CallRule, calls: &[Call], is_shared: bool) -> Option<Vec<C
     for call in calls.iter().filter(|call| Address::from(call.to) == rule.target) {
         let Some(data) = call.data.strip_prefix(rule.selector.as_slice()) else { continue };
         // Another rule for the same function may be this step's.
-        if is_shared && !allows(rule, data) {
+        if is_shared && !allows_arguments(rule, &call.data) {
             continue;
         }
         let mut exact = rule.clone();
@@ -63,14 +64,6 @@ fn exact_rules(rule: &CallRule, calls: &[Call], is_shared: bool) -> Option<Vec<C
         }
     }
     (!rules.is_empty()).then_some(rules)
-}
-
-/// Whether a rule allows these arguments.
-fn allows(rule: &CallRule, data: &[u8]) -> bool {
-    let word = |number: u16| data.chunks(32).nth(number.into()).map(U256::from_be_slice);
-    let is_listed = |address: &Address| word(rule.recipientArgument) == Some(address.into_word().into());
-    rule.arguments.iter().all(|bound| word(bound.number).is_some_and(|word| (bound.least..=bound.most).contains(&word)))
-        && (rule.recipients.is_empty() || rule.recipients.iter().any(is_listed))
 }
 
 fn is_limited(rule: &CallRule, word: u16) -> bool {
@@ -110,11 +103,8 @@ pub(crate) fn open_recipients(limits: &Limits) -> Vec<String> {
 
 /// A line for limits that leave some call without a daily budget.
 pub(crate) fn open_repeats(limits: &Limits) -> Option<String> {
-    let is_daily = |rule: &CallRule| {
-        let budget = usize::from(rule.budget).checked_sub(1).and_then(|index| limits.budgets.get(index));
-        budget.is_some_and(|budget| !budget.maxPerDay.is_zero())
-    };
-    let is_open = limits.rules.iter().any(|rule| ![Address::ZERO, MANAGER].contains(&rule.target) && !is_daily(rule));
+    let is_open =
+        limits.rules.iter().any(|rule| ![Address::ZERO, MANAGER].contains(&rule.target) && !is_daily(limits, rule));
     is_open.then(|| "NOT how often: a dishonest quorum can repeat any call that has no `budget.per_day`".to_owned())
 }
 

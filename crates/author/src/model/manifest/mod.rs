@@ -107,7 +107,7 @@ pub struct Manifest {
     #[serde(default)]
     pub late_hours: Option<u64>,
     /// Whether an item or event whose calls fail is skipped, or makes the run wait. Default: `wait`.
-    #[serde(default, skip_serializing_if = "OnFailure::is_default")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub on_failure: OnFailure,
     /// Only for a network whose validator module is from 1.0.0-rc.3 or earlier, where a revert spends the daily budget too:
     /// how many attempts at each run a derived budget allows there. Default: 5. On a later module, it lowers a payroll's
@@ -121,7 +121,7 @@ pub struct Manifest {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub spare_call_gas: Option<u64>,
     /// What follows five reverts in a row. `pause` needs `policy.max_fees_per_day`. Default: `suspend`.
-    #[serde(default, skip_serializing_if = "AfterReverts::is_default")]
+    #[serde(default, skip_serializing_if = "is_default")]
     pub after_reverts: AfterReverts,
     /// Lets events that a run leaves at `per_run` or `max_value` begin the next run. Needs `interval`, or `per_day` in every budget.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -172,12 +172,6 @@ pub enum OnFailure {
     Skip,
 }
 
-impl OnFailure {
-    fn is_default(&self) -> bool {
-        *self == Self::default()
-    }
-}
-
 /// What follows five reverts in a row.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
@@ -187,12 +181,6 @@ pub enum AfterReverts {
     Suspend,
     /// The workflow pauses, twice as long after each further revert.
     Pause,
-}
-
-impl AfterReverts {
-    fn is_default(&self) -> bool {
-        *self == Self::default()
-    }
 }
 
 /// The `earlier` table: successes that the registry does not know.
@@ -332,13 +320,9 @@ impl Manifest {
             // A policy that was read from the chain has it already, by its selector.
             let selector = Some(alloy::hex::encode_prefixed(saveStateCall::SELECTOR));
             allowed.retain(|allow| allow.target != store.registry || allow.call != selector);
-            allowed.push(AllowTable {
-                target: store.registry,
-                call: Some("saveState(address sessionKey, bytes state)".into()),
-                max_value: Amount::default(),
-                bounds: [("sessionKey".to_owned(), store.session_key.to_string().into())].into_iter().collect(),
-                budget: None,
-            });
+            let mut save = AllowTable::new(store.registry, "saveState(address sessionKey, bytes state)");
+            save.bounds.insert("sessionKey".to_owned(), store.session_key.to_string().into());
+            allowed.push(save);
         }
         allowed
     }
@@ -444,6 +428,10 @@ fn insert_account(bound: &mut serde_json::Value, account: Address) {
         }
         _ => {}
     }
+}
+
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
 }
 
 fn finality<'de, D: serde::Deserializer<'de>>(value: D) -> Result<Option<u16>, D::Error> {

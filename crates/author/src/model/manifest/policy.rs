@@ -141,6 +141,12 @@ impl PolicyTable {
 }
 
 impl AllowTable {
+    /// Allows a call with any arguments, and without ether.
+    pub(crate) fn new(target: Address, call: &str) -> Self {
+        let bounds = serde_json::Map::new();
+        Self { target, call: Some(call.into()), max_value: Amount::default(), bounds, budget: None }
+    }
+
     /// The function that it allows, if it names one by its signature.
     pub(crate) fn function(&self) -> Option<Function> {
         function(self.call.as_deref()?)
@@ -154,13 +160,10 @@ impl AllowTable {
 
 impl Default for PolicyTable {
     fn default() -> Self {
-        let max_value = Amount::default();
-        let max_fee_per_gas = Amount::default();
-        let max_call_gas = Self::default_call_gas();
         Self {
-            max_value,
-            max_call_gas,
-            max_fee_per_gas,
+            max_value: Amount::default(),
+            max_call_gas: Self::default_call_gas(),
+            max_fee_per_gas: Amount::default(),
             max_fees_per_day: None,
             max_value_per_day: None,
             enforce_on_chain: None,

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use alloy::primitives::{Address, U256};
+use alloy::primitives::U256;
 use alloy::sol_types::SolCall;
 use serde_json::Value;
 
@@ -83,7 +83,7 @@ fn complete_policy(manifest: &mut Manifest, list: &List, any_recipient: bool) ->
     let is_transfer =
         |allow: &AllowTable| allow.target == summary.token && selector(allow) == Ok(transferCall::SELECTOR.into());
     if !manifest.policy.allow.iter().any(is_transfer) {
-        manifest.policy.allow.push(bare_entry(summary.token));
+        manifest.policy.allow.push(AllowTable::new(summary.token, TRANSFER));
     }
     // For a long list, the import of 1.0.0-rc.3 wrote a budget with room for the manifest's `attempts`.
     let attempts =
@@ -104,11 +104,6 @@ fn complete_policy(manifest: &mut Manifest, list: &List, any_recipient: bool) ->
         }
     }
     Ok(())
-}
-
-fn bare_entry(token: Address) -> AllowTable {
-    let bounds = serde_json::Map::new();
-    AllowTable { target: token, call: Some(TRANSFER.into()), max_value: Amount::default(), bounds, budget: None }
 }
 
 /// How an entry refers to the two arguments of `transfer`. One with only the selector gets the signature.
