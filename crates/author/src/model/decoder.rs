@@ -316,6 +316,9 @@ impl Decoder {
         if let Ok(revert) = Revert::abi_decode(data) {
             return format!("{:?}", revert.reason);
         }
+        if let Some(start) = cut_off_reason(data) {
+            return format!("{start:?}…");
+        }
         if let Ok(panic) = Panic::abi_decode(data) {
             return panic.to_string();
         }
@@ -333,6 +336,18 @@ impl Decoder {
             _ => bytes(data),
         })
     }
+}
+
+/// The start of the text of an `Error(string)` whose data was cut off. A skipped item records only the first 100 bytes.
+fn cut_off_reason(data: &[u8]) -> Option<String> {
+    let rest = data.strip_prefix(Revert::SELECTOR.as_slice())?;
+    let (offset, rest) = rest.split_first_chunk::<32>()?;
+    let (length, text) = rest.split_first_chunk::<32>()?;
+    if U256::from_be_bytes(*offset) != U256::from(32) || U256::from_be_bytes(*length) <= U256::from(text.len()) {
+        return None;
+    }
+    // A cut inside a character leaves a replacement character at the end.
+    Some(String::from_utf8_lossy(text).trim_end_matches(char::REPLACEMENT_CHARACTER).to_owned())
 }
 
 /// The token's unit, if the integers of its function or event with this name are amounts of the token.
@@ -529,6 +544,25 @@ mod tests {
         assert_eq!(decoder.revert(&[1, 2]), "0x0102");
         assert!(decoder.revert(&[1, 2, 3, 4]).starts_with("0x01020304, an error of the contract"));
         assert_eq!(decoder.revert(&[]), "without saying why");
+    }
+
+    #[test]
+    fn a_reason_that_was_cut_off_is_shown_as_far_as_it_goes() {
+        let decoder = decoder();
+        let recorded = |reason: &str| decoder.revert(&Revert::from(reason).abi_encode()[..100]);
+        assert_eq!(recorded("ERC20: transfer amount exceeds balance"), "\"ERC20: transfer amount exceeds b\"…");
+        let fits = "a".repeat(32);
+        assert_eq!(recorded(&fits), format!("\"{fits}\""));
+        // The euro sign has three bytes.
+        for (before, kept) in [(29, "€"), (30, ""), (31, "")] {
+            let start = "a".repeat(before);
+            assert_eq!(recorded(&format!("{start}€ and more")), format!("\"{start}{kept}\"…"));
+        }
+
+        let mut data = Revert::from("a".repeat(40)).abi_encode();
+        assert!(decoder.revert(&data[..67]).starts_with("0x08c379a0"), "the length is incomplete");
+        data[35] = 0xff;
+        assert!(decoder.revert(&data[..100]).starts_with("0x08c379a0"), "the offset points elsewhere");
     }
 
     proptest! {
