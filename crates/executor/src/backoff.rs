@@ -64,16 +64,6 @@ struct ListLimit {
 pub struct RefusalBackoff(Arc<Records>);
 
 impl RefusalBackoff {
-    /// Records that the workflow's vault refused in this block.
-    pub fn refused(&self, workflow: &Workflow, block: u64) {
-        self.incident(workflow.vaultAddress, 0, block);
-    }
-
-    /// Forgets the incidents of the workflow's vault.
-    pub fn ran(&self, workflow: &Workflow) {
-        self.0.waiting.remove(&workflow.vaultAddress);
-    }
-
     /// Whether the workflow's vault is still backing off at this block.
     #[must_use]
     pub fn waits(&self, workflow: &Workflow, block: u64) -> bool {
@@ -157,12 +147,12 @@ mod tests {
     fn each_refusal_doubles_the_whole_vaults_wait_until_it_is_forgotten() {
         let backoff = RefusalBackoff::default();
         let ends = |from| (from..).find(|block| !backoff.waits(&workflow(1, 2), *block));
-        backoff.refused(&workflow(1, 1), 100);
+        backoff.incident(workflow(1, 1).vaultAddress, 0, 100);
         assert_eq!(ends(100), Some(108));
         assert!(!backoff.waits(&workflow(2, 1), 100));
-        backoff.refused(&workflow(1, 1), 108);
+        backoff.incident(workflow(1, 1).vaultAddress, 0, 108);
         assert_eq!(ends(108), Some(124));
-        backoff.refused(&workflow(1, 1), 1_000);
+        backoff.incident(workflow(1, 1).vaultAddress, 0, 1_000);
         assert_eq!(ends(1_000), Some(1_008));
         backoff.incident(workflow(1, 1).vaultAddress, 10_000_000, 1_008);
         assert_eq!(ends(1_008), Some(3_008));
@@ -183,7 +173,7 @@ mod tests {
     fn memory_is_bounded() {
         let backoff = RefusalBackoff::default();
         for vault in 0..3 * MAX_ENTRIES {
-            backoff.refused(&workflow(vault, 1), 100);
+            backoff.incident(workflow(vault, 1).vaultAddress, 0, 100);
             backoff.leave_out(workflow(vault, 1).vaultAddress, 100);
         }
         assert!(!backoff.waits(&workflow(0, 1), 100));

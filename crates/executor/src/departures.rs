@@ -17,7 +17,7 @@ use ditto_chain::{EthCall, LogFilter, Request, RpcError};
 
 use crate::batch::Method;
 use crate::contracts::DittoEntryPoint::{DittoEntryPointExecuterUnregister as Deactivated, getAssignedOperatorCall};
-use crate::node::{Node, decoded};
+use crate::node::Node;
 use crate::situation::{Role, Situation, Slot};
 use crate::trial::accepted_absentee;
 
@@ -65,8 +65,7 @@ impl Departures {
             self.candidates = self.operators.keys().copied().collect();
             self.accepted = None;
         }
-        let second_half = turn.first + (turn.last + 1 - turn.first) / 2;
-        if now.head.number + 1 < second_half || self.candidates.is_empty() {
+        if now.head.number + 1 < turn.second_half() || self.candidates.is_empty() {
             return now;
         }
         match accepted_absentee(node, &now, &self.candidates).await {
@@ -132,7 +131,7 @@ impl Departures {
         let ask = |signer| node.call(node.entry_point, &getAssignedOperatorCall { delegatedSigner: signer }, head.hash);
         let answers = rpc.ask_all(signers.iter().map(|(signer, _)| ask(*signer)).collect()).await;
         for ((signer, block), answer) in signers.into_iter().zip(answers) {
-            let mut operator = decoded::<getAssignedOperatorCall>(rpc, Some(answer))?;
+            let mut operator = rpc.returned::<getAssignedOperatorCall>(node.entry_point, answer)?;
             if operator.is_zero() {
                 operator = former_operator(node, signer, block).await?;
             }
@@ -155,6 +154,6 @@ async fn former_operator(node: &Node, signer: Address, block: u64) -> Result<Add
             tracing::info!(%signer, %error, "cannot find a departed executor's operator; some of its turns may stay empty");
             Ok(Address::ZERO)
         }
-        answer => decoded::<getAssignedOperatorCall>(node.chain.rpc(), Some(answer)),
+        answer => node.chain.rpc().returned::<getAssignedOperatorCall>(node.entry_point, answer),
     }
 }

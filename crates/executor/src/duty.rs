@@ -131,7 +131,7 @@ impl Actor for Duty {
 impl Duty {
     /// Credits a turn that is ending with the run in flight, whose receipt the last stage has not seen yet.
     async fn credit_last_run(&self, before: &Situation, now: &Situation) {
-        let is_on_duty = matches!(now.role, Role::OnDuty | Role::Ending);
+        let is_on_duty = now.role.has_turn();
         let is_ending = !is_on_duty || before.turn() != now.turn();
         let flight = self.flying.get().filter(|flight| flight.payload.purpose == Purpose::Run);
         let Some(flight) = flight else { return };
@@ -213,7 +213,7 @@ impl Duty {
     /// Logs the role once per slot, and whenever it changes. Waiting is not an error and needs no retry.
     fn log_role(&mut self, now: &Situation) {
         let (epoch, slot) = now.turn();
-        let on_duty = matches!(now.role, Role::OnDuty | Role::Ending);
+        let on_duty = now.role.has_turn();
         self.record_ended_turn(self.turn.begin(on_duty.then_some((epoch, slot))));
         if self.said != Some((now.role, slot)) {
             self.said = Some((now.role, slot));

@@ -15,7 +15,7 @@ use ditto_chain::{EthCall, Request, RpcError};
 
 use crate::contracts::DittoEntryPoint::{arrangeExecutorsCall, beginEpochCall};
 use crate::node::Node;
-use crate::situation::{Role, Situation};
+use crate::situation::Situation;
 
 /// Number of recent blocks whose hashes the contract can read.
 const BLOCKHASH_WINDOW: u64 = 256;
@@ -83,7 +83,7 @@ pub fn overdue_slots(now: &Situation) -> u64 {
 #[must_use]
 pub fn is_ours(now: &Situation, since: u64, signer: Address) -> bool {
     let block = now.head.number + 1;
-    if matches!(now.role, Role::OnDuty | Role::Ending) {
+    if now.role.has_turn() {
         return true;
     }
     // Nobody is on duty before the first epoch.

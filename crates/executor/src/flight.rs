@@ -10,7 +10,7 @@ use ditto_tx::{
 use parking_lot::Mutex;
 
 /// The purpose of a transaction.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr, strum::VariantNames)]
 #[strum(serialize_all = "snake_case")]
 pub enum Purpose {
     /// Runs workflows.
@@ -24,8 +24,6 @@ pub enum Purpose {
 }
 
 impl Purpose {
-    pub const LABELS: [&'static str; 4] = ["run", "epoch", "presence", "cancel"];
-
     #[must_use]
     pub fn label(self) -> &'static str {
         self.into()

@@ -1,6 +1,7 @@
 //! Descriptions of the executor's metrics.
 
 use metrics::{counter, describe_counter, describe_gauge};
+use strum::VariantNames;
 
 use crate::flight::Purpose;
 use crate::turn::RESULTS;
@@ -31,7 +32,7 @@ pub fn describe() {
     for result in RESULTS {
         counter!("ditto_executor_turns_total", "result" => result).increment(0);
     }
-    for purpose in Purpose::LABELS {
+    for &purpose in Purpose::VARIANTS {
         counter!("ditto_executor_transactions_total", "purpose" => purpose).increment(0);
     }
     for result in ["succeeded", "failed", "refused"] {

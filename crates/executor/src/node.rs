@@ -1,8 +1,8 @@
 //! Read access to the entry point: calls at a block, from the signer's address.
 
-use alloy::primitives::{Address, B256, Bytes};
+use alloy::primitives::{Address, B256};
 use alloy::sol_types::SolCall;
-use ditto_chain::{Anchor, Answer, Batcher, EthCall, LATEST, Request, Rpc, RpcError, at};
+use ditto_chain::{Anchor, Batcher, EthCall, LATEST, Request, RpcError, at};
 
 use crate::contracts::DittoEntryPoint::protocolFeesCall;
 
@@ -32,14 +32,11 @@ impl Node {
     pub fn call<C: SolCall>(&self, to: Address, call: &C, block: B256) -> Request {
         Request::execute(&EthCall::function(to, call).sent_by(self.signer), at(block)).anchored(Anchor::Hash(block))
     }
-}
 
-/// Decodes a call's answer.
-///
-/// # Errors
-/// If the response is missing or malformed.
-pub fn decoded<C: SolCall>(rpc: &Rpc, answer: Option<Answer>) -> Result<C::Return, RpcError> {
-    let returned: Bytes = rpc.decode(answer)?;
-    C::abi_decode_returns(&returned)
-        .map_err(|error| RpcError::shape(rpc.chain(), format!("{} returned {returned}: {error}", C::SIGNATURE)))
+    /// Makes one [`Self::call`] of the entry point, and decodes the result.
+    pub(crate) async fn ask<C: SolCall>(&self, call: &C, block: B256) -> Result<C::Return, RpcError> {
+        let rpc = self.chain.rpc();
+        let answer = rpc.ask(self.call(self.entry_point, call, block)).await;
+        rpc.returned::<C>(self.entry_point, answer)
+    }
 }

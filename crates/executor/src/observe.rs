@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use alloy::primitives::{Address, U256};
-use alloy::sol_types::SolCall;
 use ditto_chain::RpcError;
 use ditto_protocol::FeeCap;
 use ditto_runtime::stage::{Actor, Deadline, Outcome};
@@ -13,7 +12,7 @@ use crate::budget::SimulationBudget;
 use crate::checks::{Check, Checks};
 use crate::contracts::DittoEntryPoint::{executorAtCall, getAssignedOperatorCall};
 use crate::contracts::Workflow;
-use crate::node::{Node, decoded};
+use crate::node::Node;
 use crate::packing::required_gas;
 use crate::prices::expected;
 use crate::situation::Situation;
@@ -60,11 +59,11 @@ impl Observe {
         let block = now.head.number + 1;
         let parent = now.head.hash;
         let slot = now.next_slot();
-        let executor = self.ask(&executorAtCall { blockNumber: U256::from(block) }, &now).await?;
+        let executor = self.node.ask(&executorAtCall { blockNumber: U256::from(block) }, parent).await?;
         if executor.is_zero() {
             return Ok(Check { block, parent, slot, executor, operator: Address::ZERO, due: Vec::new() });
         }
-        let operator = self.ask(&getAssignedOperatorCall { delegatedSigner: executor }, &now).await?;
+        let operator = self.node.ask(&getAssignedOperatorCall { delegatedSigner: executor }, parent).await?;
         let due = match expected(&now) {
             Some(fees) => {
                 let node = Node { signer: executor, ..self.node.clone() };
@@ -81,10 +80,5 @@ impl Observe {
             None => Vec::new(),
         };
         Ok(Check { block, parent, slot, executor, operator, due })
-    }
-
-    async fn ask<C: SolCall>(&self, call: &C, now: &Situation) -> Result<C::Return, RpcError> {
-        let answer = self.node.chain.rpc().ask(self.node.call(self.node.entry_point, call, now.head.hash)).await;
-        decoded::<C>(self.node.chain.rpc(), Some(answer))
     }
 }

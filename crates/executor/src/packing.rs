@@ -36,13 +36,6 @@ pub struct Success {
     pub gas_limit: u64,
 }
 
-/// Workflows that fit one transaction, in the order in which they run.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Packed {
-    pub workflows: Vec<Workflow>,
-    pub gas: u64,
-}
-
 /// The highest gas limit that this balance pays for at this fee.
 #[must_use]
 pub fn affordable(balance: U256, max_fee: u64) -> u64 {
@@ -54,13 +47,6 @@ pub fn affordable(balance: U256, max_fee: u64) -> u64 {
 #[must_use]
 pub fn smallest(found: &[Success]) -> u64 {
     found.iter().map(|success| required_gas(&[success])).min().unwrap_or(LEAST_GAS)
-}
-
-/// Takes as many workflows, in their order, as fit into this much gas.
-#[must_use]
-pub fn pack(found: &[Success], most: u64) -> Packed {
-    let taken = take(&[], found, most);
-    Packed { gas: required_gas(&taken), workflows: taken.iter().map(|success| success.workflow.clone()).collect() }
 }
 
 /// Adds as many of the `others`, in their order, as fit behind the `first`. They run in the order of their limits.
@@ -112,32 +98,37 @@ mod tests {
         Success { workflow, gas_used, gas_limit }
     }
 
-    fn ids(packed: &Packed) -> Vec<u64> {
-        packed.workflows.iter().map(|workflow| workflow.workflowId.to()).collect()
+    fn pack(all: &[Success], most: u64) -> Vec<&Success> {
+        take(&[], all, most)
+    }
+
+    fn ids(packed: &[&Success]) -> Vec<u64> {
+        packed.iter().map(|run| run.workflow.workflowId.to()).collect()
     }
 
     #[test]
     fn a_transaction_needs_one_limit_and_not_their_sum() {
         let all: Vec<_> = (0..150).map(|id| found(id, 60_000, 1_000_000)).collect();
         let packed = pack(&all, MOST_GAS);
-        assert_eq!(packed.workflows.len(), 150, "fifteen would fit if every limit counted");
-        assert!(packed.gas <= MOST_GAS);
+        assert_eq!(packed.len(), 150, "fifteen would fit if every limit counted");
+        assert!(required_gas(&packed) <= MOST_GAS);
     }
 
     #[test]
     fn packing_stays_within_the_cap_and_the_signers_balance() {
         let all: Vec<_> = (0..500).map(|id| found(id, 60_000, 200_000)).collect();
         let packed = pack(&all, MOST_GAS);
-        assert!(packed.gas <= MOST_GAS && packed.workflows.len() > 200 && packed.workflows.len() < 500);
+        assert!(required_gas(&packed) <= MOST_GAS && packed.len() > 200 && packed.len() < 500);
         let gwei = 1_000_000_000;
         let poor = affordable(U256::from(gwei) * U256::from(1_000_000), gwei);
         assert_eq!(poor, 1_000_000);
         let packed = pack(&all, poor);
-        assert!(packed.gas <= poor && !packed.workflows.is_empty(), "some run even so");
-        assert_eq!(pack(&all, 100_000), Packed::default());
+        assert!(required_gas(&packed) <= poor && !packed.is_empty(), "some run even so");
+        assert!(pack(&all, 100_000).is_empty());
+        assert_eq!(required_gas(&[]), 0);
         let least = smallest(&all);
-        assert!(least >= LEAST_GAS && pack(&all, least - 1).workflows.is_empty());
-        assert_eq!(pack(&all, least).workflows.len(), 1);
+        assert!(least >= LEAST_GAS && pack(&all, least - 1).is_empty());
+        assert_eq!(pack(&all, least).len(), 1);
         assert_eq!(affordable(U256::MAX, 1), MOST_GAS);
         assert_eq!(affordable(U256::ONE, 0), MOST_GAS);
     }

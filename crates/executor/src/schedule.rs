@@ -9,7 +9,7 @@ use alloy::primitives::{B256, U256};
 use ditto_chain::RpcError;
 
 use crate::contracts::DittoEntryPoint::{Epoch, isValidExecutorCall};
-use crate::node::{Node, decoded};
+use crate::node::Node;
 use crate::situation::Situation;
 
 /// Maximum number of slots queried at once. After a longer outage, only the latest ones count.
@@ -50,7 +50,7 @@ pub async fn own(node: &Node, epoch: &Epoch, at: B256, blocks: Range<u64>) -> Re
     let requests = slots.iter().map(|slot| node.call(node.entry_point, &is_on_duty(slot), at)).collect();
     let mut own = Vec::new();
     for (slot, answer) in slots.into_iter().zip(node.chain.rpc().ask_all(requests).await) {
-        if decoded::<isValidExecutorCall>(node.chain.rpc(), Some(answer))? {
+        if node.chain.rpc().returned::<isValidExecutorCall>(node.entry_point, answer)? {
             own.push(slot);
         }
     }

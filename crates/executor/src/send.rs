@@ -23,7 +23,7 @@ use crate::node::Node;
 use crate::order::Order;
 use crate::prices::{fees, rule};
 use crate::receipt::{self, TxOutcome};
-use crate::situation::{Role, Situation};
+use crate::situation::Situation;
 use crate::skip_reason::SkipReason;
 use crate::tally::Tally;
 use crate::turn::Turn;
@@ -251,7 +251,7 @@ impl Transactions {
     /// Rebroadcasts, replaces or cancels a transaction that is not mined yet. A run whose turn is over is cancelled,
     /// because it would revert, and would block its nonce until then.
     async fn handle_pending(&mut self, now: &Situation, flight: Flight) {
-        let is_on_duty = matches!(now.role, Role::OnDuty | Role::Ending);
+        let is_on_duty = now.role.has_turn();
         let is_turn_over = !now.may_take_over() && (!is_on_duty || is_takeover(&flight.payload.data));
         let Some(last) = flight.submission.signed.last() else { return };
         // A bundle is valid for one block, so it needs no cancellation. Runs that are still due are found again.

@@ -9,7 +9,7 @@ use crate::contracts::DittoEntryPoint::{
     isExecutorCall, isValidExecutorCall, nextEpochCall, takeoverAtCall,
 };
 use crate::contracts::fees::ProtocolFees::{ExecutionTerms, executionTermsCall};
-use crate::node::{Node, decoded};
+use crate::node::Node;
 
 /// An executor's role in the next block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,6 +25,11 @@ pub enum Role {
 }
 
 impl Role {
+    /// Whether the next block belongs to this executor's turn.
+    pub(crate) fn has_turn(self) -> bool {
+        matches!(self, Self::OnDuty | Self::Ending)
+    }
+
     /// The log message for this role, as quoted in the operator's guide.
     #[must_use]
     pub fn said(self) -> &'static str {
@@ -42,6 +47,13 @@ pub struct Slot {
     pub epoch: u32,
     pub first: u64,
     pub last: u64,
+}
+
+impl Slot {
+    /// The first block of its second half.
+    pub(crate) fn second_half(self) -> u64 {
+        self.first + (self.last + 1 - self.first) / 2
+    }
 }
 
 /// The state at a block.
@@ -126,10 +138,13 @@ impl Situation {
         ];
         let rpc = node.chain.rpc();
         let mut answers = rpc.ask_all(requests).await.into_iter();
-        let mut next = || answers.next();
-        let takes_part = decoded::<isExecutorCall>(rpc, next())?;
-        let active = decoded::<isActiveExecutorCall>(rpc, next())?;
-        let ahead = [decoded::<isValidExecutorCall>(rpc, next())?, decoded::<isValidExecutorCall>(rpc, next())?];
+        let mut next = || answers.next().unwrap_or_else(|| Err(RpcError::shape(rpc.chain(), "no answer")));
+        let takes_part = rpc.returned::<isExecutorCall>(entry_point, next())?;
+        let active = rpc.returned::<isActiveExecutorCall>(entry_point, next())?;
+        let ahead = [
+            rpc.returned::<isValidExecutorCall>(entry_point, next())?,
+            rpc.returned::<isValidExecutorCall>(entry_point, next())?,
+        ];
         Ok(Self {
             head,
             active,
@@ -139,12 +154,12 @@ impl Situation {
                 (true, _) => Role::Waiting,
                 (false, _) => Role::NotExecutor,
             },
-            epoch: decoded::<currentEpochCall>(rpc, next())?,
-            next: decoded::<nextEpochCall>(rpc, next())?,
-            workflows: decoded::<getAmountActiveWorkflowsCall>(rpc, next())?.saturating_to(),
-            executors: decoded::<getAmountExecutorsCall>(rpc, next())?.saturating_to(),
-            terms: decoded::<executionTermsCall>(rpc, next())?,
-            method: match decoded::<takeoverAtCall>(rpc, next()) {
+            epoch: rpc.returned::<currentEpochCall>(entry_point, next())?,
+            next: rpc.returned::<nextEpochCall>(entry_point, next())?,
+            workflows: rpc.returned::<getAmountActiveWorkflowsCall>(entry_point, next())?.saturating_to(),
+            executors: rpc.returned::<getAmountExecutorsCall>(entry_point, next())?.saturating_to(),
+            terms: rpc.returned::<executionTermsCall>(node.fees, next())?,
+            method: match rpc.returned::<takeoverAtCall>(entry_point, next()) {
                 Ok(takeover) if takeover.signer == node.signer && !node.signer.is_zero() => {
                     Method::Takeover(takeover.absent)
                 }
@@ -153,9 +168,9 @@ impl Situation {
                 Err(RpcError::Reverted(_)) => Method::Uncapped,
                 Err(error) => return Err(error),
             },
-            nonce: rpc.decode::<U64>(next())?.to(),
-            balance: rpc.decode(next())?,
-            tip: suggested_tip(rpc.decode(next()))?,
+            nonce: rpc.decode::<U64>(Some(next()))?.to(),
+            balance: rpc.decode(Some(next()))?,
+            tip: suggested_tip(rpc.decode(Some(next())))?,
         })
     }
 }

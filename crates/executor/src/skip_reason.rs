@@ -12,13 +12,15 @@ use crate::situation::Situation;
 const INITIAL_BALANCE: u64 = 10_000_000_000_000_000;
 
 /// Why due workflows are not run. The alert `DittoExecutorHindered` names the reason; the runbook explains each.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, strum::IntoStaticStr, strum::VariantNames)]
+#[strum(serialize_all = "snake_case")]
 pub enum SkipReason {
     /// The signer cannot pay for a transaction.
     NoFunds { signer: Address, balance: U256, needed: U256 },
     /// The required fee exceeds the configured maximum. Both are in wei per gas.
     TooDear { asked: u64, most: u64 },
     /// The node does not respond, or receives no blocks.
+    #[strum(serialize = "silent_node")]
     Silent(String),
     /// The node cannot simulate the next block.
     NotSimulated(String),
@@ -35,32 +37,10 @@ pub enum SkipReason {
 }
 
 impl SkipReason {
-    /// All names, for metrics.
-    pub const NAMES: [&'static str; 9] = [
-        "no_funds",
-        "too_dear",
-        "silent_node",
-        "not_simulated",
-        "not_taken",
-        "inactive",
-        "no_entry_point",
-        "twin",
-        "late",
-    ];
-
+    /// Its label in metrics.
     #[must_use]
     pub fn name(&self) -> &'static str {
-        match self {
-            Self::NoFunds { .. } => "no_funds",
-            Self::TooDear { .. } => "too_dear",
-            Self::Silent(_) => "silent_node",
-            Self::NotSimulated(_) => "not_simulated",
-            Self::NotTaken { .. } => "not_taken",
-            Self::Inactive(_) => "inactive",
-            Self::NoEntryPoint(_) => "no_entry_point",
-            Self::Twin => "twin",
-            Self::Late => "late",
-        }
+        self.into()
     }
 
     /// Predicts from this block whether the signer's balance or the fee limit will block the next turn.
@@ -138,6 +118,8 @@ impl std::fmt::Display for SkipReason {
 
 #[cfg(test)]
 mod tests {
+    use strum::VariantNames;
+
     use super::*;
 
     #[test]
@@ -166,6 +148,10 @@ mod tests {
             SkipReason::Twin,
             SkipReason::Late,
         ];
-        assert_eq!(all.map(|one| one.name()), SkipReason::NAMES);
+        assert_eq!(all.map(|one| one.name()).as_slice(), SkipReason::VARIANTS);
+        assert_eq!(
+            SkipReason::VARIANTS.join(" "),
+            "no_funds too_dear silent_node not_simulated not_taken inactive no_entry_point twin late"
+        );
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, LogData, U256};
+use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolEvent;
 use ditto_chain::{Head, LogEntry, LogFilter, Receipt, Request, RpcError};
 
@@ -13,7 +13,7 @@ use crate::contracts::DittoEntryPoint::{
     DittoEntryPointExecutorPaid as Paid, DittoEntryPointPrefundRefused as Refused,
     DittoEntryPointWorkflowFailed as Failed, getAssignedOperatorCall, stakeOfCall,
 };
-use crate::node::{Node, decoded};
+use crate::node::Node;
 use crate::schedule;
 use crate::situation::Situation;
 
@@ -113,15 +113,12 @@ impl Turns {
 /// # Errors
 /// When the node does not answer.
 pub async fn operator_of(node: &Node, head: &Head) -> Result<Option<(Address, U256)>, RpcError> {
-    let rpc = node.chain.rpc();
-    let entry_point = node.entry_point;
-    let request = node.call(entry_point, &getAssignedOperatorCall { delegatedSigner: node.signer }, head.hash);
-    let operator = decoded::<getAssignedOperatorCall>(rpc, Some(rpc.ask(request).await))?;
+    let operator = node.ask(&getAssignedOperatorCall { delegatedSigner: node.signer }, head.hash).await?;
     if operator.is_zero() {
         return Ok(None);
     }
-    let request = node.call(entry_point, &stakeOfCall { operator }, head.hash);
-    Ok(Some((operator, decoded::<stakeOfCall>(rpc, Some(rpc.ask(request).await))?)))
+    let stake = node.ask(&stakeOfCall { operator }, head.hash).await?;
+    Ok(Some((operator, stake)))
 }
 
 impl Money {
@@ -140,10 +137,8 @@ impl Money {
         let others = node.chain.logs(head, &filter(vec![others.to_vec()])).await?;
         let presence = vec![vec![Activated::SIGNATURE_HASH, Deactivated::SIGNATURE_HASH], vec![own]];
         let presence = node.chain.logs(head, &filter(presence)).await?;
-        let amount = |log: &LogEntry| {
-            let data = LogData::new_unchecked(log.topics.clone(), log.data.clone());
-            Paid::decode_log_data(&data).map_or(U256::ZERO, |paid| paid.amount)
-        };
+        let amount =
+            |log: &LogEntry| Paid::decode_raw_log(&log.topics, &log.data).map_or(U256::ZERO, |paid| paid.amount);
         Ok(Self {
             earned: paid.iter().map(amount).fold(U256::ZERO, U256::saturating_add),
             last_run: paid.iter().map(|log| log.block_number).max(),

@@ -5,7 +5,7 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use alloy::primitives::{Address, Bytes, U256, address};
+use alloy::primitives::{Address, U256, address};
 use alloy::sol_types::{SolCall, SolError, SolValue};
 use ditto_chain::{Anchor, BlockOverrides, EthCall, Request, RpcError, StateOverrides, at};
 use ditto_tx::Fees;
@@ -18,7 +18,7 @@ use crate::contracts::DittoEntryPoint::{
 };
 use crate::contracts::Workflow;
 use crate::contracts::run_meter::RunMeter;
-use crate::node::{Node, decoded};
+use crate::node::Node;
 use crate::packing::{MOST_GAS, Success};
 use crate::prices::covers_its_gas;
 use crate::situation::Situation;
@@ -132,29 +132,6 @@ pub(crate) fn success(workflow: &Workflow, tried: &RunMeter::Tried) -> Option<(S
     Some((Success { workflow: workflow.clone(), gas_used, gas_limit: gas_limit.saturating_to() }, paid))
 }
 
-/// The predicted result of a workflow's run.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Forecast {
-    /// It would succeed, and its vault would pay this many wei.
-    Succeeds(U256),
-    /// It would be skipped or would fail, with this revert data.
-    Fails(Bytes),
-}
-
-/// Simulates one workflow in the next block, from the signer on duty, and returns the reason if it would not run.
-///
-/// # Errors
-/// When the node does not answer, or cannot try it.
-pub async fn forecast(node: &Node, now: &Situation, fees: Fees, workflow: Workflow) -> Result<Forecast, RpcError> {
-    let results = measure(node, now, fees, &[workflow], StateOverrides::default()).await?;
-    let tried =
-        results.into_iter().next().ok_or_else(|| RpcError::shape(node.chain.rpc().chain(), "nothing was tried"))?;
-    Ok(match <(U256, U256)>::abi_decode(&tried.result) {
-        Ok((_gas_limit, paid)) if tried.ok => Forecast::Succeeds(paid),
-        _ => Forecast::Fails(tried.result),
-    })
-}
-
 /// Simulates the workflows with the `RunMeter`, placed at the signer's address. `state` has further overrides.
 pub(crate) async fn measure(
     node: &Node,
@@ -175,27 +152,23 @@ pub(crate) async fn measure(
     };
     let state = state.with_code(node.signer, &RunMeter::DEPLOYED_BYTECODE).with_balance(CALLER, SIMULATED_BALANCE);
     let call = EthCall::new(node.signer, data).sent_by(CALLER).with_gas(MOST_GAS);
-    let request = next_block_request(now, fees, call, &state);
-    decoded::<RunMeter::tryRunsCall>(node.chain.rpc(), Some(node.chain.rpc().ask(request).await))
+    let answer = node.chain.rpc().ask(next_block_request(now, fees, call, &state)).await;
+    node.chain.rpc().returned::<RunMeter::tryRunsCall>(node.signer, answer)
 }
 
 /// Simulates the exact transaction that would be sent.
 ///
 /// # Errors
 /// When the node does not answer, or the whole call fails.
-pub async fn check(
-    node: &Node,
-    now: &Situation,
-    fees: Fees,
-    workflows: &[Workflow],
-    gas: u64,
-) -> Result<Vec<bool>, RpcError> {
-    check_call(node, now, fees, runMultipleWorkflowsCall { workflows: workflows.to_vec() }.abi_encode(), gas).await
-}
-
-/// As [`check`], for a batch.
 pub(crate) async fn check_batch(node: &Node, now: &Situation, fees: Fees, batch: Batch) -> Result<Vec<bool>, RpcError> {
-    check_call(node, now, fees, batch.call_data().to_vec(), batch.gas).await
+    let rpc = node.chain.rpc();
+    let data = batch.call_data();
+    let state = StateOverrides::default().with_balance(node.signer, SIMULATED_BALANCE);
+    let gas = batch.gas.saturating_add(ditto_tx::offered_data_gas(rpc.chain(), data.len(), fees));
+    let call = EthCall::new(node.entry_point, data).sent_by(node.signer).with_gas(gas);
+    let answer = rpc.ask(next_block_request(now, fees, call, &state)).await;
+    // All functions of the entry point that run a list have the same return type.
+    rpc.returned::<runMultipleWorkflowsCall>(node.entry_point, answer)
 }
 
 /// The operator, among these, with which this executor can take over the next block's turn.
@@ -219,15 +192,6 @@ pub(crate) async fn accepted_absentee(
         }
     }
     Ok(None)
-}
-
-/// Simulates a call that runs a list. All such functions of the entry point have the same return type.
-async fn check_call(node: &Node, now: &Situation, fees: Fees, data: Vec<u8>, gas: u64) -> Result<Vec<bool>, RpcError> {
-    let state = StateOverrides::default().with_balance(node.signer, SIMULATED_BALANCE);
-    let gas = gas.saturating_add(ditto_tx::offered_data_gas(node.chain.rpc().chain(), data.len(), fees));
-    let call = EthCall::new(node.entry_point, data).sent_by(node.signer).with_gas(gas);
-    let request = next_block_request(now, fees, call, &state);
-    decoded::<runMultipleWorkflowsCall>(node.chain.rpc(), Some(node.chain.rpc().ask(request).await))
 }
 
 /// Builds an `eth_call` that runs as part of the next block, with these state overrides. It uses the highest gas price

@@ -10,6 +10,7 @@ use ditto_chain::Stall;
 use ditto_core::telemetry::Check;
 use metrics::{counter, gauge};
 use parking_lot::Mutex;
+use strum::VariantNames;
 
 use crate::schedule::OwnTurn;
 use crate::skip_reason::SkipReason;
@@ -101,7 +102,7 @@ impl Turn {
     /// Reports to `check`. `alone` fails while another process runs with the same key.
     #[must_use]
     pub fn new(check: Check, alone: Check, signer: Address) -> Self {
-        for name in SkipReason::NAMES {
+        for &name in SkipReason::VARIANTS {
             gauge!(HINDERED, "reason" => name, "signer" => signer.to_string()).set(0.0);
         }
         Self(Arc::new(Inner { check, main: None, alone, signer, state: Mutex::default() }))

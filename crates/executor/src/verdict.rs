@@ -15,7 +15,7 @@
 use std::collections::BTreeSet;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, LogData, U256};
+use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolEvent;
 use ditto_chain::{Batcher, LogEntry, LogFilter, RpcError};
 use ditto_runtime::store::StoreError;
@@ -88,7 +88,7 @@ impl SecondHalf {
     /// duty, or if fewer than half of the blocks were checked.
     fn from_checks(turn: &[Check]) -> Option<Self> {
         let slot = turn.first()?.slot;
-        let from = slot.first + (slot.last + 1 - slot.first) / 2;
+        let from = slot.second_half();
         let checks = &turn[turn.partition_point(|check| check.block < from)..];
         let operator = checks.first()?.operator;
         let has_one_operator = !operator.is_zero() && checks.iter().all(|check| check.operator == operator);
@@ -125,8 +125,7 @@ impl SecondHalf {
 }
 
 fn succeeded_workflow(log: &LogEntry) -> Option<(Address, U256)> {
-    let data = LogData::new_unchecked(log.topics.clone(), log.data.clone());
-    Succeeded::decode_log_data(&data).ok().map(|event| (event.vault, event.workflowId))
+    Succeeded::decode_raw_log(&log.topics, &log.data).ok().map(|event| (event.vault, event.workflowId))
 }
 
 #[cfg(test)]

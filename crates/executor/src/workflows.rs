@@ -11,7 +11,7 @@ use crate::contracts::DittoEntryPoint::{
     DittoEntryPointCancelWorkflow as Cancelled, DittoEntryPointRegisterWorkflow as Registered, getActiveWorkflowsCall,
 };
 use crate::contracts::Workflow;
-use crate::node::{Node, decoded};
+use crate::node::Node;
 use crate::situation::Situation;
 
 /// Workflows per page: 32 KB of an answer.
@@ -84,7 +84,7 @@ impl Workflows {
         let pages = (0..count).step_by(step).map(|from| node.call(node.entry_point, &page(from), head.hash)).collect();
         let mut active = BTreeSet::new();
         for answer in node.chain.rpc().ask_all(pages).await {
-            let page = decoded::<getActiveWorkflowsCall>(node.chain.rpc(), Some(answer))?;
+            let page = node.chain.rpc().returned::<getActiveWorkflowsCall>(node.entry_point, answer)?;
             active.extend(page.into_iter().map(|workflow| (workflow.vaultAddress, workflow.workflowId)));
         }
         self.at = Some(head);
@@ -93,10 +93,9 @@ impl Workflows {
     }
 
     fn apply(&mut self, log: &LogEntry) {
-        let data = alloy::primitives::LogData::new_unchecked(log.topics.clone(), log.data.clone());
-        if let Ok(event) = Registered::decode_log_data(&data) {
+        if let Ok(event) = Registered::decode_raw_log(&log.topics, &log.data) {
             self.active.insert((event.vault, event.workflowId));
-        } else if let Ok(event) = Cancelled::decode_log_data(&data) {
+        } else if let Ok(event) = Cancelled::decode_raw_log(&log.topics, &log.data) {
             self.active.remove(&(event.vault, event.workflowId));
         }
     }

@@ -13,7 +13,7 @@ use ditto_executor::contracts::DittoEntryPoint::{
 };
 use ditto_executor::contracts::Workflow;
 use ditto_executor::contracts::fees::ProtocolFees::{announcedTermsCall, announcedTermsReturn};
-use ditto_executor::node::{Node, decoded};
+use ditto_executor::node::Node;
 use ditto_executor::packing::{MOST_GAS, Success, smallest};
 use ditto_executor::situation::Situation;
 use ditto_executor::{Decision, decide, prices, unprofitable_terms};
@@ -233,7 +233,7 @@ impl Executors {
             |block: &u64| node.call(node.entry_point, &executorAtCall { blockNumber: U256::from(*block) }, hash);
         let answers = node.chain.rpc().ask_all(blocks.iter().map(request).collect()).await;
         for (block, answer) in blocks.into_iter().zip(answers) {
-            let signer = decoded::<executorAtCall>(node.chain.rpc(), Some(answer))?;
+            let signer = node.chain.rpc().returned::<executorAtCall>(node.entry_point, answer)?;
             if !signer.is_zero() {
                 return Ok(Some((block, signer)));
             }
