@@ -95,8 +95,7 @@ pub(crate) fn find_with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) 
             _ => None,
         });
         let usual = INSTEAD.iter().find(|(global, _)| *global == name).map(|(_, instead)| *instead);
-        let instead = habit.or(usual).unwrap_or_default();
-        let instead = if instead.is_empty() { "a run has JavaScript, @ditto/workflow and viem" } else { instead };
+        let instead = habit.or(usual).unwrap_or("a run has JavaScript, @ditto/workflow and viem");
         let (severity, effect) =
             if PLATFORM.contains(&name) { (Severity::Warning, "may") } else { (Severity::Error, "will") };
         let problem = format!("`{name}` does not exist in a run, so this line {effect} throw: {instead}");
@@ -130,10 +129,7 @@ pub(crate) fn find_with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) 
                 found.push(hazard_at(code, call.span, severity, problem.to_owned()));
             }
             AstKind::StaticMemberExpression(member) => {
-                let is_on_context = member
-                    .object
-                    .get_identifier_reference()
-                    .is_some_and(|object| matches!(object.name.as_str(), "ctx" | "context"));
+                let is_on_context = first_event::is_context(&member.object);
                 let name = member.property.name.as_str();
                 let missing = ELSEWHERE.iter().find(|(property, _)| is_on_context && *property == name);
                 found.extend(missing.map(|(_, instead)| {

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use ditto_chain::Rpc;
-use ditto_workflow::registry::triggers::Trigger;
 
 use crate::chain::block::Block;
 use crate::chain::holding;
@@ -23,12 +22,12 @@ pub(crate) async fn check_signatures(
     let mut written = Decoder::default();
     written.learn_triggers(manifest);
     let mut warnings = Vec::new();
-    for trigger in publication::triggers(manifest).unwrap_or_default() {
-        let Ok(Trigger::Event(event)) = Trigger::parse(trigger.kind, &trigger.data) else { continue };
+    for event in publication::event_filters(manifest) {
         let Some((rpc, block)) = chains.get(&event.chain_id).zip(blocks.get(&event.chain_id)) else { continue };
         // A published trigger has no signature text that could be wrong.
         let Some(name) = written.event(event.signature) else { continue };
         let declared = written.indexed(event.signature).len();
+        // The result is only a warning, so an endpoint that returns no logs must not stop the command.
         if let Ok(Some(actual)) = holding::indexed(rpc, block, &event).await
             && actual != declared
         {

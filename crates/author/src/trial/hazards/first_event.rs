@@ -34,7 +34,7 @@ pub(crate) fn find(semantic: &Semantic<'_>) -> Option<Span> {
     if uses.others { None } else { uses.first }
 }
 
-fn is_context(object: &Expression<'_>) -> bool {
+pub(super) fn is_context(object: &Expression<'_>) -> bool {
     object.get_identifier_reference().is_some_and(|object| matches!(object.name.as_str(), "ctx" | "context"))
 }
 
