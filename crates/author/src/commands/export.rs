@@ -1,6 +1,6 @@
 //! Writes a command's transactions to a file, for a wallet that keeps its key.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolError;
@@ -34,6 +34,31 @@ pub(crate) struct Origin {
     pub nonce: Option<U256>,
     /// The delegate that the last transaction asks the wallet to authorize (EIP-7702).
     pub delegate: Option<Address>,
+}
+
+/// A file of transactions that has been written.
+pub(crate) struct Written {
+    path: PathBuf,
+    origin: Origin,
+    /// What each transaction does.
+    steps: Vec<String>,
+}
+
+impl Written {
+    pub(crate) fn show(&self) {
+        println!(
+            "\nwrote {} to {}. Nothing changes until {} sends them, once and in this order:",
+            counted(self.steps.len(), "transaction"),
+            self.path.display(),
+            self.origin.from
+        );
+        for step in &self.steps {
+            println!("  {step}");
+        }
+        if self.origin.nonce.is_some() {
+            println!("If another transaction takes their nonces first, repeat this command.");
+        }
+    }
 }
 
 /// Runs the calls in order, as the Safe, so that its owners sign nothing that reverts.
@@ -122,8 +147,8 @@ impl SigningFlags {
     }
 
     /// Writes the transactions, which `from` must send in this order. Those of `pause` and `revoke` can be kept for an emergency.
-    pub(crate) async fn write(&self, rpc: &Rpc, from: Address, calls: &[Intent], quiet: bool) -> anyhow::Result<()> {
-        self.write_as(rpc, Origin { from, ..Origin::default() }, calls, quiet).await
+    pub(crate) async fn write(&self, rpc: &Rpc, from: Address, calls: &[Intent]) -> anyhow::Result<Option<Written>> {
+        self.write_as(rpc, Origin { from, ..Origin::default() }, calls).await
     }
 
     /// As [`Self::write`], with nonces, for transactions whose repetition would publish or pay twice.
@@ -132,20 +157,19 @@ impl SigningFlags {
         rpc: &Rpc,
         from: Address,
         calls: &[Intent],
-        quiet: bool,
-    ) -> anyhow::Result<()> {
+    ) -> anyhow::Result<Option<Written>> {
         let nonce = if self.unsigned.is_some() { next_nonce(rpc, from).await? } else { None };
-        self.write_as(rpc, Origin { from, nonce, delegate: None }, calls, quiet).await
+        self.write_as(rpc, Origin { from, nonce, delegate: None }, calls).await
     }
 
+    /// `None` if no file is requested.
     pub(crate) async fn write_as(
         &self,
         rpc: &Rpc,
         origin: Origin,
         calls: &[Intent],
-        quiet: bool,
-    ) -> anyhow::Result<()> {
-        let Some(path) = self.file() else { return Ok(()) };
+    ) -> anyhow::Result<Option<Written>> {
+        let Some(path) = self.file() else { return Ok(None) };
         let chain = rpc.chain();
         let from = origin.from;
         if self.safe_file.is_some() {
@@ -156,19 +180,7 @@ impl SigningFlags {
             None => write_unsigned(path, rpc, origin, calls).await,
         };
         written.with_context(|| format!("cannot write {}", path.display()))?;
-        if !quiet {
-            println!(
-                "\nwrote {} to {}. Nothing changes until {from} sends them, once and in this order:",
-                counted(calls.len(), "transaction"),
-                path.display()
-            );
-            for call in calls {
-                println!("  {}", call.what);
-            }
-            if origin.nonce.is_some() {
-                println!("If another transaction takes their nonces first, repeat this command.");
-            }
-        }
-        Ok(())
+        let steps = calls.iter().map(|call| call.what.clone()).collect();
+        Ok(Some(Written { path: path.to_owned(), origin, steps }))
     }
 }

@@ -18,6 +18,7 @@ pub(crate) mod export;
 mod feed;
 mod import;
 mod items_csv;
+mod lines;
 mod list;
 mod network;
 #[cfg(target_family = "wasm")]
@@ -148,7 +149,7 @@ enum WorkflowCommand {
     /// End a workflow: show the transaction, and send it with the key of the account's owner
     Cancel(stop::CancelOptions),
     /// End all sessions of an account, and with them everything that Ditto may do for it
-    Revoke(stop::RevokeOptions),
+    Revoke(sending::AccountFlags),
     /// Take the account's deposit for gas out of the EntryPoint
     Withdraw(withdraw::WithdrawOptions),
     /// Pay the items that a workflow skipped, gave up or missed, or record them as settled. Asking twice pays once

@@ -2,10 +2,11 @@
 
 use std::path::PathBuf;
 
-use alloy::primitives::{Address, U256};
+use alloy::primitives::{Address, B256, U256};
 use alloy::signers::local::PrivateKeySigner;
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 use clap::Args;
+use ditto_core::address::parse_address;
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
 use ditto_sandbox_api::Call;
 use ditto_tx::Fees;
@@ -16,6 +17,7 @@ use crate::chain::locate::NetworkFlags;
 use crate::chain::network::Network;
 use crate::chain::wallet::{self, Maker, Wallet};
 use crate::chain::{repeated, revision};
+use crate::commands::lines::print_dry_run;
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::manifest::ManifestError;
@@ -24,6 +26,8 @@ use crate::send::options::SigningFlags;
 use crate::send::steps::would_fail;
 use crate::send::{modules, operation, owner};
 use crate::system::{self, println};
+
+pub(crate) const NO_ACCOUNT: &str = "no account given. Name the smart account with `--account ADDRESS`";
 
 #[derive(Args)]
 pub(crate) struct OwnerFlags {
@@ -44,6 +48,36 @@ pub(crate) struct OwnerFlags {
     /// Print the result as JSON; implies --yes
     #[arg(long)]
     pub json: bool,
+}
+
+impl OwnerFlags {
+    /// As [`owner::load_if_needed`].
+    pub(crate) fn load_key(&self) -> anyhow::Result<Option<PrivateKeySigner>> {
+        owner::load_if_needed(self.dry_run, self.key.as_ref(), &self.signing)
+    }
+}
+
+#[derive(Args)]
+pub(crate) struct AccountFlags {
+    /// The smart account. Default: the one of the workflow in the current directory
+    #[arg(long, value_parser = parse_address)]
+    pub account: Option<Address>,
+    #[command(flatten)]
+    pub owner: OwnerFlags,
+}
+
+impl AccountFlags {
+    pub(crate) async fn open(&self) -> anyhow::Result<(Network, Address)> {
+        let network = self.owner.network.open().await?;
+        let account = self.account.or(network.account).context(NO_ACCOUNT)?;
+        Ok((network, account))
+    }
+}
+
+/// The sender of a command's transactions.
+pub(crate) async fn sender_for(network: &Network, key: PrivateKeySigner) -> anyhow::Result<Sender> {
+    let base_fee = network.block.base_fee_per_gas.unwrap_or_default();
+    Ok(Sender::new(network.rpc.clone(), key, base_fee).await?.for_command())
 }
 
 /// Whether the command has a key, or a file to write.
@@ -117,12 +151,12 @@ async fn is_repetition(
 
 /// Prints the operation, and sends it unless only printing was requested.
 pub(crate) async fn send(network: &Network, flags: &OwnerFlags, request: OwnerCalls<'_>) -> anyhow::Result<()> {
-    let OwnerCalls { account, what, ref calls, next, fields, once } = request;
+    let OwnerCalls { account, what, ref calls, next, once, .. } = request;
     let Network { rpc, contracts, block, .. } = network;
     let mut wallet = Wallet::read(rpc, account, block.hash).await?;
     let mut owner = match wallet.maker {
         Maker::Safe => None,
-        _ => owner::load_if_needed(flags.dry_run, flags.key.as_ref(), &flags.signing)?,
+        _ => flags.load_key()?,
     };
     if let Some(key) = owner.as_ref().filter(|key| key.address() == account)
         && wallet::is_detached(rpc, contracts.validator_module, account, block.hash).await?
@@ -149,20 +183,22 @@ pub(crate) async fn send(network: &Network, flags: &OwnerFlags, request: OwnerCa
     let account_calls = calls_to_json(calls);
     if flags.signing.file().is_some() {
         let (from, intents) = crate::send::direct::account_calls(network, account, what, calls).await?;
-        if once {
-            flags.signing.write_once(rpc, from, &intents, flags.json).await?;
+        let written = if once {
+            flags.signing.write_once(rpc, from, &intents).await?
         } else {
-            flags.signing.write(rpc, from, &intents, flags.json).await?;
-        }
-        if !flags.json {
+            flags.signing.write(rpc, from, &intents).await?
+        };
+        if let Some(written) = written
+            && !flags.json
+        {
+            written.show();
             return Ok(());
         }
     }
     let Some(owner) = owner else {
         return print_unsigned(flags, &request, &account_calls, gas);
     };
-    let sender =
-        Sender::new(rpc.clone(), owner.clone(), block.base_fee_per_gas.unwrap_or_default()).await?.for_command();
+    let sender = sender_for(network, owner.clone()).await?;
     let no_fees = Fees { max: 0, priority: 0 };
     let draft = operation::Draft { account, call_data: data, call_gas: gas, fees: no_fees };
     let signed = operation::sign(network, draft, &owner, sender.address(), what.to_owned()).await?;
@@ -182,35 +218,35 @@ pub(crate) async fn send(network: &Network, flags: &OwnerFlags, request: OwnerCa
         println!("  {DIM}gas{DIM:#}    {} at most", grouped(signed.gas));
         print_cost(cost, balance);
     }
-    let mut output = json!({
+    let mut transaction = None;
+    if !flags.dry_run {
+        if balance < cost {
+            bail!("the owner {} has {}, and this costs at most {}", sender.address(), Amount(balance), Amount(cost));
+        }
+        confirm(flags.yes || flags.json)?;
+        let receipt = sender.send(&signed.intent, signed.gas).await?;
+        signed.succeeded(&receipt, &decoder)?;
+        transaction = Some(receipt.transaction_hash);
+    }
+    let output = json!({
         "what": what, "account": account, "from": sender.address(), "to": signed.intent.to, "data": signed.intent.data,
-        "account_calls": account_calls, "gas": signed.gas, "cost_wei": cost.to_string(), "transaction": Value::Null,
+        "account_calls": account_calls, "gas": signed.gas, "cost_wei": cost.to_string(), "transaction": transaction,
         "next": next,
     });
-    add_fields(&mut output, fields);
-    if flags.dry_run {
-        if flags.json {
-            println!("{}", serde_json::to_string_pretty(&output)?);
-        } else {
-            println!("\n{DIM}nothing was sent (--dry-run){DIM:#}");
-        }
-        return Ok(());
-    }
-    if balance < cost {
-        bail!("the owner {} has {}, and this costs at most {}", sender.address(), Amount(balance), Amount(cost));
-    }
-    if !flags.yes && !flags.json && !confirmed()? {
-        bail!("nothing was sent");
-    }
-    let receipt = sender.send(&signed.intent, signed.gas).await?;
-    signed.succeeded(&receipt, &decoder)?;
-    if flags.json {
-        output["transaction"] = json!(receipt.transaction_hash);
-        println!("{}", serde_json::to_string_pretty(&output)?);
-    } else {
-        println!("\n{GOOD}done{GOOD:#}  {}\n{next}", receipt.transaction_hash);
-    }
+    report(flags, &request, output, transaction);
     Ok(())
+}
+
+/// Ends the output. `transaction` is the last one, or `None` in a dry run.
+fn report(flags: &OwnerFlags, request: &OwnerCalls<'_>, mut output: Value, transaction: Option<B256>) {
+    if flags.json {
+        add_fields(&mut output, request.fields);
+        println!("{output:#}");
+    } else if let Some(hash) = transaction {
+        println!("\n{GOOD}done{GOOD:#}  {hash}\n{}", request.next);
+    } else {
+        print_dry_run();
+    }
 }
 
 fn print_cost(cost: U256, balance: U256) {
@@ -225,34 +261,25 @@ async fn send_plainly(
     key: &PrivateKeySigner,
     request: &OwnerCalls<'_>,
 ) -> anyhow::Result<()> {
-    let OwnerCalls { account, what, ref calls, next, fields, .. } = *request;
-    let sender = Sender::new(network.rpc.clone(), key.clone(), network.block.base_fee_per_gas.unwrap_or_default())
-        .await?
-        .for_command();
+    let OwnerCalls { account, what, ref calls, next, .. } = *request;
+    let sender = sender_for(network, key.clone()).await?;
     let intents = crate::send::direct::plain_intents(what, calls);
     if !flags.json {
         println!("{BOLD}{what}{BOLD:#} of account {account}, in {} of its own", counted(intents.len(), "transaction"));
     }
-    if !flags.dry_run && !flags.yes && !flags.json && !confirmed()? {
-        bail!("nothing was sent");
-    }
     let mut hashes = Vec::new();
     if !flags.dry_run {
+        confirm(flags.yes || flags.json)?;
         for intent in &intents {
             let gas = sender.estimate(intent).await.map_err(|error| would_fail(what, error, &Decoder::standard()))?;
             hashes.push(sender.send(intent, gas).await?.transaction_hash);
         }
     }
-    let mut output = json!({
+    let output = json!({
         "what": what, "account": account, "from": account, "account_calls": calls_to_json(calls), "transaction": hashes.last(),
         "transactions": hashes, "next": next,
     });
-    add_fields(&mut output, fields);
-    match hashes.last() {
-        _ if flags.json => println!("{output:#}"),
-        Some(hash) => println!("\n{GOOD}done{GOOD:#}  {hash}\n{next}"),
-        None => println!("\n{DIM}nothing was sent (--dry-run){DIM:#}"),
-    }
+    report(flags, request, output, hashes.last().copied());
     Ok(())
 }
 
@@ -297,7 +324,12 @@ fn print_unsigned(flags: &OwnerFlags, request: &OwnerCalls<'_>, calls: &[Value],
     Ok(())
 }
 
-/// Asks on the terminal whether to continue.
-pub(crate) fn confirmed() -> anyhow::Result<bool> {
-    system::confirm("Send?")?.context("say `--yes` to send: cannot prompt, as the input is not a terminal")
+/// Asks on the terminal whether to send, unless that is confirmed already. Fails if the answer is no.
+pub(crate) fn confirm(is_confirmed: bool) -> anyhow::Result<()> {
+    if !is_confirmed {
+        let answer = system::confirm("Send?")?;
+        let agrees = answer.context("say `--yes` to send: cannot prompt, as the input is not a terminal")?;
+        ensure!(agrees, "nothing was sent");
+    }
+    Ok(())
 }

@@ -8,9 +8,8 @@
 use std::time::Duration;
 
 use alloy::primitives::{Address, U256};
-use anyhow::{Context, ensure};
+use anyhow::ensure;
 use clap::Args;
-use ditto_core::address::parse_address;
 use ditto_core::terminal::{WARNING, hanging};
 use ditto_protocol::task::WorkflowId;
 use serde_json::{Value, json};
@@ -21,7 +20,7 @@ use crate::chain::network::Network;
 use crate::chain::residence::Residence;
 use crate::chain::{open_grants, published};
 use crate::commands::pause::{show_open_items, warn};
-use crate::commands::sending::{OwnerCalls, OwnerFlags, can_send, nothing, send};
+use crate::commands::sending::{AccountFlags, OwnerCalls, OwnerFlags, can_send, nothing, send};
 use crate::model::amount::Amount;
 use crate::model::units::counted;
 use crate::send::closing::{self, Closing};
@@ -33,15 +32,6 @@ use crate::trial::scheduled;
 pub(crate) struct CancelOptions {
     /// The workflow's number, as printed by `publish` and `list`; or its name, for one of the account in the directory
     pub id: Chosen,
-    #[command(flatten)]
-    pub flags: OwnerFlags,
-}
-
-#[derive(Args)]
-pub(crate) struct RevokeOptions {
-    /// The smart account. Default: the one of the workflow in the current directory
-    #[arg(long, value_parser = parse_address)]
-    pub account: Option<Address>,
     #[command(flatten)]
     pub flags: OwnerFlags,
 }
@@ -112,13 +102,9 @@ async fn grants_after(
 ///
 /// # Errors
 /// When the account is unknown, or the transaction cannot be sent.
-pub(crate) async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
-    let flags = &options.flags;
-    let network = flags.network.open().await?;
-    let account = options
-        .account
-        .or(network.account)
-        .context("no account given. Name the smart account with `--account ADDRESS`")?;
+pub(crate) async fn revoke(options: &AccountFlags) -> anyhow::Result<()> {
+    let flags = &options.owner;
+    let (network, account) = options.open().await?;
     let Revocation { calls, sessions, ends_all, residence } = stopping::revoke(&network, account).await?;
     // The deposit only adds a hint, so a failed read must not prevent the revocation.
     let deposit = crate::chain::network::deposit(&network, account).await.unwrap_or_default();

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use crate::chain::block::Block;
 use crate::chain::network::deposit;
 use crate::commands::addresses::recipient;
-use crate::commands::sending::{OwnerCalls, OwnerFlags, as_flag, nothing, pay};
+use crate::commands::sending::{NO_ACCOUNT, OwnerCalls, OwnerFlags, as_flag, nothing, pay};
 use crate::model::amount::{Amount, with_unit};
 use crate::send::stopping;
 use crate::system::{PROGRAM, println};
@@ -46,13 +46,12 @@ pub(crate) struct WithdrawOptions {
 /// When the account is unknown, has less, or the transaction fails.
 pub(crate) async fn withdraw(options: &WithdrawOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
-    let no_account = "no account given. Name the smart account with `--account ADDRESS`";
     // A vault's owner knows this address, but not the network's.
     if let Some(registry) = sources::lone_entry_point(&flags.network).await? {
-        return without_deposit(flags, &registry.rpc, &registry.block, options.account.context(no_account)?).await;
+        return without_deposit(flags, &registry.rpc, &registry.block, options.account.context(NO_ACCOUNT)?).await;
     }
     let network = flags.network.open().await?;
-    let account = options.account.or(network.account).context(no_account)?;
+    let account = options.account.or(network.account).context(NO_ACCOUNT)?;
     let deposit = deposit(&network, account).await?;
     if deposit.is_zero() {
         return without_deposit(flags, &network.rpc, &network.block, account).await;

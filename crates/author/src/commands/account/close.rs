@@ -6,11 +6,11 @@ use clap::Args;
 use ditto_evaluator::{Code, Diagnostic, rendered};
 use serde_json::json;
 
-use super::transactions::{AccountFlags, Transactions};
+use super::transactions::Transactions;
 use crate::chain::network::Network;
 use crate::chain::open_grants::OpenGrant;
 use crate::commands::addresses::recipient;
-use crate::commands::sending::{self, OwnerCalls, OwnerFlags, as_flag};
+use crate::commands::sending::{self, AccountFlags, OwnerCalls, OwnerFlags, as_flag};
 use crate::send::exit::Exit;
 use crate::system::println;
 use crate::trial::scheduled;

@@ -4,7 +4,7 @@ use alloy::primitives::{Address, B256, Bytes, U256};
 use anyhow::{Context, ensure};
 use clap::Args;
 use ditto_chain::at;
-use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
+use ditto_core::terminal::{BOLD, DIM, GOOD};
 use ditto_tx::sender::{Intent, Sender};
 use serde_json::json;
 
@@ -13,9 +13,10 @@ use crate::chain::factory::announced_factory;
 use crate::chain::network::Network;
 use crate::chain::repeated;
 use crate::commands::addresses::recipient;
-use crate::commands::sending::{OwnerFlags, as_flag, confirmed};
+use crate::commands::export::Written;
+use crate::commands::lines::{print_dry_run, print_sent, print_steps};
+use crate::commands::sending::{OwnerFlags, as_flag, confirm, sender_for};
 use crate::model::amount::{Amount, with_unit};
-use crate::send::owner;
 use crate::system::println;
 
 #[derive(Args)]
@@ -42,56 +43,89 @@ pub(crate) struct NewOptions {
     pub flags: OwnerFlags,
 }
 
+struct Report {
+    plan: Plan,
+    written: Option<Written>,
+    transactions: Vec<B256>,
+}
+
+/// What a reader must see before the prompt, or even if a later step fails.
+enum Progress<'a> {
+    Planned { plan: &'a Plan, chain: u64 },
+    Estimated { payer: Address, cost: Amount },
+    Sent(&'a Intent, B256),
+}
+
 pub(crate) async fn run(options: &NewOptions) -> anyhow::Result<()> {
+    if options.flags.json {
+        let Report { plan, transactions, .. } = create(options, |_| {}).await?;
+        let steps: Vec<&String> = plan.steps.iter().map(|step| &step.what).collect();
+        let output = json!({
+            "account": plan.account, "owner": plan.owner, "already": plan.already, "steps": steps,
+            "transactions": transactions,
+        });
+        println!("{output:#}");
+        return Ok(());
+    }
+    let Report { plan, written, .. } = create(options, show_progress).await?;
+    if let Some(written) = written {
+        written.show();
+    }
+    if options.flags.dry_run {
+        print_dry_run();
+    } else {
+        println!("\n{DIM}in workflow.toml:{DIM:#} account = \"{}\"", plan.account);
+    }
+    Ok(())
+}
+
+fn show_progress(progress: Progress<'_>) {
+    match progress {
+        Progress::Planned { plan: Plan { account, owner, steps, already }, chain } => {
+            println!("{BOLD}account {account}{BOLD:#} of {owner}, on chain {chain}\n");
+            for item in already {
+                println!("  {GOOD}exists{GOOD:#}   {item}");
+            }
+            print_steps(steps);
+        }
+        Progress::Estimated { payer, cost } => {
+            println!("\n  {DIM}{payer} pays at most {}{DIM:#}", cost.rounded());
+        }
+        Progress::Sent(step, hash) => print_sent(step, hash),
+    }
+}
+
+async fn create(options: &NewOptions, progress: fn(Progress<'_>)) -> anyhow::Result<Report> {
     let flags = &options.flags;
-    let key = owner::load_if_needed(flags.dry_run, flags.key.as_ref(), &flags.signing)?;
+    let key = flags.load_key()?;
     let owner = options
         .owner
         .or(key.as_ref().map(|key| key.address()))
         .context("without a key, name the account's owner: `--owner ADDRESS`")?;
     let network = flags.network.open().await?;
-    let Network { rpc, block, .. } = &network;
+    let rpc = &network.rpc;
     let sender = match key {
-        Some(key) => {
-            Some(Sender::new(rpc.clone(), key, block.base_fee_per_gas.unwrap_or_default()).await?.for_command())
-        }
+        Some(key) => Some(sender_for(&network, key).await?),
         None => None,
     };
-    let Plan { account, steps, already } = plan(&network, options, owner).await?;
-    if !flags.json {
-        println!("{BOLD}account {account}{BOLD:#} of {owner}, on chain {}\n", rpc.chain());
-        for item in &already {
-            println!("  {GOOD}exists{GOOD:#}   {item}");
-        }
-        for step in &steps {
-            println!("  {WARNING}send{WARNING:#}     {}", step.what);
-        }
-    }
-    if steps.iter().all(|step| step.value.is_zero()) {
-        flags.signing.write(rpc, owner, &steps, flags.json).await?;
+    let plan = plan(&network, options, owner).await?;
+    progress(Progress::Planned { plan: &plan, chain: rpc.chain() });
+    let steps = &plan.steps;
+    let written = if steps.iter().all(|step| step.value.is_zero()) {
+        flags.signing.write(rpc, owner, steps).await?
     } else {
-        flags.signing.write_once(rpc, owner, &steps, flags.json).await?;
-    }
+        flags.signing.write_once(rpc, owner, steps).await?
+    };
     let transactions = match sender {
-        Some(sender) if !steps.is_empty() => send(&sender, &steps, flags).await?,
+        Some(sender) if !steps.is_empty() => send(&sender, steps, flags, progress).await?,
         _ => Vec::new(),
     };
-    if flags.json {
-        let steps: Vec<&String> = steps.iter().map(|step| &step.what).collect();
-        let report = json!({
-            "account": account, "owner": owner, "already": already, "steps": steps, "transactions": transactions,
-        });
-        println!("{report:#}");
-    } else if flags.dry_run {
-        println!("\n{DIM}nothing was sent (--dry-run){DIM:#}");
-    } else {
-        println!("\n{DIM}in workflow.toml:{DIM:#} account = \"{account}\"");
-    }
-    Ok(())
+    Ok(Report { plan, written, transactions })
 }
 
 struct Plan {
     account: Address,
+    owner: Address,
     /// The missing transactions.
     steps: Vec<Intent>,
     /// Descriptions of what exists already.
@@ -138,11 +172,16 @@ async fn plan(network: &Network, options: &NewOptions, owner: Address) -> anyhow
             }
         }
     }
-    Ok(Plan { account, steps, already })
+    Ok(Plan { account, owner, steps, already })
 }
 
-/// Shows the cost, and sends the transactions unless this is a dry run.
-async fn send(sender: &Sender, steps: &[Intent], flags: &OwnerFlags) -> anyhow::Result<Vec<B256>> {
+/// Reports the cost, and sends the transactions unless this is a dry run.
+async fn send(
+    sender: &Sender,
+    steps: &[Intent],
+    flags: &OwnerFlags,
+    progress: fn(Progress<'_>),
+) -> anyhow::Result<Vec<B256>> {
     let address = sender.address();
     let balance = sender.balance().await?;
     let check_balance = |cost| {
@@ -163,21 +202,17 @@ async fn send(sender: &Sender, steps: &[Intent], flags: &OwnerFlags) -> anyhow::
     }
     let cost = value + U256::from(limits.iter().sum::<u64>()) * U256::from(sender.fees().max);
     check_balance(cost)?;
-    if !flags.json {
-        println!("\n  {DIM}{address} pays at most {}{DIM:#}", Amount(cost).rounded());
-    }
+    progress(Progress::Estimated { payer: address, cost: Amount(cost) });
     let mut hashes = Vec::new();
     if flags.dry_run {
         return Ok(hashes);
     }
-    ensure!(flags.yes || flags.json || confirmed()?, "nothing was sent");
+    confirm(flags.yes || flags.json)?;
     for (step, gas) in steps.iter().zip(limits) {
         // A transfer costs more once the account has code. If this estimate fails, the earlier one serves.
         let gas = sender.estimate(step).await.map_or(gas, |now| now.max(gas));
         let hash = sender.send(step, gas).await?.transaction_hash;
-        if !flags.json {
-            println!("  {GOOD}done{GOOD:#}  {}  {hash}", step.what);
-        }
+        progress(Progress::Sent(step, hash));
         hashes.push(hash);
     }
     Ok(hashes)

@@ -3,24 +3,23 @@
 //! A delegate controls the wallet. So its address follows from the bytecode in this program (CREATE2), and neither
 //! governance nor the endpoint can name another one.
 
-use alloy::primitives::{Address, B256, Bytes, U256, address};
+use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::SolCall;
 use anyhow::{Context, ensure};
+use ditto_chain::bindings::curators::DEPLOYER;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::revokeAllSessionsCall;
 use ditto_core::terminal::DIM;
 use ditto_sandbox_api::Call;
-use ditto_tx::sender::{Intent, Sender};
+use ditto_tx::sender::Intent;
 
 use crate::chain::network::Network;
 use crate::chain::wallet::{self, Wallet};
-use crate::commands::sending::{OwnerFlags, confirmed};
+use crate::commands::sending::{OwnerFlags, confirm, sender_for};
 use crate::model::amount::Amount;
 use crate::send::{modules, operation};
 use crate::system::{PROGRAM, println};
 
-/// The usual CREATE2 deployer, which also deploys the EntryPoint.
-const DEPLOYER: Address = address!("4e59b44847b379578588920cA78FbF26c0B4956C");
 /// DittoAccount's storage slots: two sets of modules, the fallback handlers, and last the owner.
 const SLOTS: usize = 6;
 /// The gas limit of the last transaction, and the new slots that it also covers. It suffices to end all sessions. An
@@ -103,14 +102,13 @@ impl Delegation {
         key: PrivateKeySigner,
         flags: &OwnerFlags,
     ) -> anyhow::Result<Option<B256>> {
-        let Network { rpc, block, .. } = network;
         let (setup, deployment) = self.steps.split_last().context("there is nothing to send")?;
-        let sender = Sender::new(rpc.clone(), key, block.base_fee_per_gas.unwrap_or_default()).await?.for_command();
+        let sender = sender_for(network, key).await?;
         let deployment = match deployment.first() {
             Some(step) => Some((step, sender.estimate(step).await.context("the deployment would fail")?)),
             None => None,
         };
-        let storage = block.rules.storage;
+        let storage = network.block.rules.storage;
         let sessions_gas = if self.ends_sessions && storage.is_dear() { DEAR_SESSIONS_GAS } else { 0 };
         let gas = SETUP_GAS + SETUP_SLOTS * storage.0 + sessions_gas;
         let cost = U256::from(gas + deployment.map_or(0, |(_, gas)| gas)) * U256::from(sender.fees().max);
@@ -127,7 +125,7 @@ impl Delegation {
         if flags.dry_run {
             return Ok(None);
         }
-        ensure!(flags.yes || flags.json || confirmed()?, "nothing was sent");
+        confirm(flags.yes || flags.json)?;
         if let Some((step, gas)) = deployment {
             sender.send(step, gas).await?;
         }

@@ -1,18 +1,12 @@
 //! `workflow account end-grants`. Only the wallet that gave a grant can end it.
 
-use clap::Args;
 use serde_json::json;
 
-use super::transactions::{AccountFlags, Transactions};
+use super::transactions::Transactions;
 use crate::chain::open_grants::{self, OpenGrant};
+use crate::commands::sending::AccountFlags;
 
-#[derive(Args)]
-pub(crate) struct EndGrantsOptions {
-    #[command(flatten)]
-    flags: AccountFlags,
-}
-
-pub(super) async fn run(EndGrantsOptions { flags }: &EndGrantsOptions) -> anyhow::Result<()> {
+pub(super) async fn run(flags: &AccountFlags) -> anyhow::Result<()> {
     let (network, account) = flags.open().await?;
     let grants = open_grants::read_all(&network, account).await?;
     let mut transactions = Transactions::new(&network, &flags.owner).await?;

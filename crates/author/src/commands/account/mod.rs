@@ -11,6 +11,8 @@ mod transactions;
 
 use clap::Subcommand;
 
+use crate::commands::sending::AccountFlags;
+
 #[derive(Subcommand)]
 pub(crate) enum AccountCommand {
     /// Create a smart account with the network's validator module, or show the one that exists
@@ -23,7 +25,7 @@ pub(crate) enum AccountCommand {
     /// Add to the deposit that pays for the account's runs
     TopUp(top_up::TopUpOptions),
     /// End the wallet's grants that no workflow of the account uses any more
-    EndGrants(end_grants::EndGrantsOptions),
+    EndGrants(AccountFlags),
     /// Stop all workflows, return the account's ether, deposit and tokens, and list what remains
     Close(close::CloseOptions),
 }

@@ -4,7 +4,7 @@
 use alloy::primitives::{Address, B256};
 use anyhow::{Context, bail, ensure};
 use clap::Args;
-use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_core::terminal::{BOLD, GOOD};
 use ditto_sandbox_api::Call;
 use ditto_tx::sender::Intent;
 use serde_json::json;
@@ -13,12 +13,13 @@ use crate::chain::network::Network;
 use crate::chain::wallet::{Maker, Wallet};
 use crate::commands::account::delegation::{self, Delegation};
 use crate::commands::addresses::recipient;
-use crate::commands::export::Origin;
+use crate::commands::export::{Origin, Written};
+use crate::commands::lines::{print_dry_run, print_steps, print_warnings};
 use crate::commands::sending::{self, OwnerCalls, OwnerFlags};
 use crate::model::units::counted;
 use crate::send::modules::{installation, is_installed};
+use crate::send::safe;
 use crate::send::sessions::Move;
-use crate::send::{owner, safe};
 use crate::system::println;
 
 #[derive(Args)]
@@ -112,8 +113,8 @@ async fn prepare_safe(
          Transaction Builder"
     );
     show(network, flags, safe, steps, warnings);
-    flags.signing.write(&network.rpc, safe, steps, flags.json).await?;
-    report(flags, safe, steps, warnings, None);
+    let written = flags.signing.write(&network.rpc, safe, steps).await?;
+    report(flags, safe, steps, warnings, written, None);
     Ok(())
 }
 
@@ -125,7 +126,7 @@ async fn prepare_plain_wallet(
 ) -> anyhow::Result<()> {
     let chain = network.rpc.chain();
     ensure!(flags.signing.safe_file.is_none(), "--safe-file: there is no Safe at {account} on chain {chain}");
-    let key = owner::load_if_needed(flags.dry_run, flags.key.as_ref(), &flags.signing)?;
+    let key = flags.load_key()?;
     if let Some(other) = key.as_ref().map(|key| key.address()).filter(|other| *other != account) {
         bail!(
             "--key: it belongs to {other}, and only its own key can prepare the plain wallet {account}. If that is a \
@@ -137,12 +138,12 @@ async fn prepare_plain_wallet(
     };
     show(network, flags, account, &plan.steps, &plan.warnings);
     let origin = Origin { from: account, nonce: None, delegate: Some(plan.delegate) };
-    flags.signing.write_as(&network.rpc, origin, &plan.steps, flags.json).await?;
+    let written = flags.signing.write_as(&network.rpc, origin, &plan.steps).await?;
     let transaction = match key {
         Some(key) => plan.send(network, key, flags).await?,
         None => None,
     };
-    report(flags, account, &plan.steps, &plan.warnings, transaction);
+    report(flags, account, &plan.steps, &plan.warnings, written, transaction);
     Ok(())
 }
 
@@ -157,24 +158,29 @@ fn next_step(account: Address) -> String {
 fn show(network: &Network, flags: &OwnerFlags, account: Address, steps: &[Intent], warnings: &[String]) {
     if !flags.json {
         println!("{BOLD}prepare {account}{BOLD:#} on chain {}\n", network.rpc.chain());
-        for step in steps {
-            println!("  {WARNING}send{WARNING:#}     {}", step.what);
-        }
-        for warning in warnings {
-            println!("  {WARNING}warning{WARNING:#}  {}", hanging(warning, 11));
-        }
+        print_steps(steps);
+        print_warnings(warnings);
     }
 }
 
-fn report(flags: &OwnerFlags, account: Address, steps: &[Intent], warnings: &[String], transaction: Option<B256>) {
+fn report(
+    flags: &OwnerFlags,
+    account: Address,
+    steps: &[Intent],
+    warnings: &[String],
+    written: Option<Written>,
+    transaction: Option<B256>,
+) {
     if flags.json {
         let steps: Vec<&String> = steps.iter().map(|step| &step.what).collect();
         println!(
             "{:#}",
             json!({ "account": account, "steps": steps, "warnings": warnings, "transaction": transaction })
         );
+    } else if let Some(written) = written {
+        written.show();
     } else if flags.dry_run {
-        println!("\n{DIM}nothing was sent (--dry-run){DIM:#}");
+        print_dry_run();
     } else if let Some(hash) = transaction {
         println!("\n{GOOD}done{GOOD:#}  {hash}\n{}", next_step(account));
     }

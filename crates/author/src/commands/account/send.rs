@@ -9,7 +9,7 @@ use ditto_core::address::parse_address;
 use crate::chain::network::Network;
 use crate::chain::rehearsal;
 use crate::commands::addresses::recipient;
-use crate::commands::sending::{OwnerCalls, OwnerFlags, as_flag, nothing, pay};
+use crate::commands::sending::{NO_ACCOUNT, OwnerCalls, OwnerFlags, as_flag, nothing, pay};
 use crate::model::amount::{Amount, with_unit};
 use crate::model::erc20::balanceOfCall;
 use crate::send::transfer;
@@ -39,10 +39,7 @@ pub(crate) async fn run(options: &SendOptions) -> anyhow::Result<()> {
     let SendOptions { to, token, ref flags, .. } = *options;
     let network = flags.network.open().await?;
     let Network { rpc, block, .. } = &network;
-    let account = options
-        .account
-        .or(network.account)
-        .context("no account given. Name the smart account with `--account ADDRESS`")?;
+    let account = options.account.or(network.account).context(NO_ACCOUNT)?;
     transfer::check_recipient(&network, account, token, to).map_err(|error| as_flag(error.into()))?;
     let (balance, unit): (U256, _) = match token {
         Some(token) => {

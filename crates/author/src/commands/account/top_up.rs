@@ -5,8 +5,9 @@ use clap::Args;
 use ditto_evaluator::{Code, Join};
 use serde_json::json;
 
-use super::transactions::{AccountFlags, Transactions};
+use super::transactions::Transactions;
 use crate::chain::repeated;
+use crate::commands::sending::AccountFlags;
 use crate::model::amount::{Amount, with_unit};
 use crate::send::{direct, onchain};
 

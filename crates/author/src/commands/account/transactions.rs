@@ -1,37 +1,18 @@
 //! Shows, confirms and sends a wallet's plain transactions, or writes them to a file.
 
 use alloy::primitives::{Address, B256};
-use anyhow::{Context, ensure};
-use clap::Args;
-use ditto_core::address::parse_address;
-use ditto_core::terminal::{DIM, GOOD, WARNING, hanging};
+use anyhow::ensure;
+use ditto_core::terminal::DIM;
 use ditto_evaluator::{Diagnostic, rendered};
 use ditto_tx::sender::{Intent, Sender};
 use serde_json::{Value, json};
 
 use crate::chain::network::Network;
-use crate::commands::sending::{OwnerFlags, confirmed};
+use crate::commands::lines::{print_sent, print_steps, print_warnings};
+use crate::commands::sending::{OwnerFlags, confirm, sender_for};
 use crate::model::decoder::Decoder;
-use crate::send::owner;
 use crate::send::steps::transaction_gas;
 use crate::system::println;
-
-#[derive(Args)]
-pub(super) struct AccountFlags {
-    /// The smart account. Default: the one of the workflow in the current directory
-    #[arg(long, value_parser = parse_address)]
-    account: Option<Address>,
-    #[command(flatten)]
-    pub owner: OwnerFlags,
-}
-
-impl AccountFlags {
-    pub(super) async fn open(&self) -> anyhow::Result<(Network, Address)> {
-        let network = self.owner.network.open().await?;
-        let account = self.account.or(network.account);
-        Ok((network, account.context("no account given. Name the smart account with `--account ADDRESS`")?))
-    }
-}
 
 pub(super) struct Transactions<'a> {
     network: &'a Network,
@@ -44,9 +25,8 @@ pub(super) struct Transactions<'a> {
 
 impl<'a> Transactions<'a> {
     pub(super) async fn new(network: &'a Network, flags: &'a OwnerFlags) -> anyhow::Result<Self> {
-        let base_fee = network.block.base_fee_per_gas.unwrap_or_default();
-        let sender = match owner::load_if_needed(flags.dry_run, flags.key.as_ref(), &flags.signing)? {
-            Some(key) => Some(Sender::new(network.rpc.clone(), key, base_fee).await?.for_command()),
+        let sender = match flags.load_key()? {
+            Some(key) => Some(sender_for(network, key).await?),
             None => None,
         };
         Ok(Self {
@@ -76,22 +56,27 @@ impl<'a> Transactions<'a> {
         );
         for Intent { what, to, value, data } in intents {
             self.steps.push(json!({ "what": what, "from": from, "to": to, "value": value.to_string(), "data": data }));
-            if !flags.json {
-                println!("  {WARNING}send{WARNING:#}     {what}");
-            }
         }
-        let sender = match &self.sender {
-            Some(sender) if !flags.dry_run => sender,
-            _ => return flags.signing.write_once(&self.network.rpc, from, intents, flags.json).await,
+        if !flags.json {
+            print_steps(intents);
+        }
+        let Some(sender) = self.sender.as_ref().filter(|_| !flags.dry_run) else {
+            let written = flags.signing.write_once(&self.network.rpc, from, intents).await?;
+            if let Some(written) = written
+                && !flags.json
+            {
+                written.show();
+            }
+            return Ok(());
         };
-        ensure!(self.is_confirmed || confirmed()?, "nothing was sent");
+        confirm(self.is_confirmed)?;
         self.is_confirmed = true;
         for intent in intents {
             let gas = transaction_gas(&self.network.rpc, intent, sender.payer(), &Decoder::standard()).await?;
             let hash = sender.send(intent, gas).await?.transaction_hash;
             self.hashes.push(hash);
             if !flags.json {
-                println!("  {GOOD}done{GOOD:#}  {}  {hash}", intent.what);
+                print_sent(intent, hash);
             }
         }
         Ok(())
@@ -108,9 +93,7 @@ impl<'a> Transactions<'a> {
             println!("{fields:#}");
             return;
         }
-        for warning in warnings {
-            println!("  {WARNING}warning{WARNING:#}  {}", hanging(&warning.to_string(), 11));
-        }
+        print_warnings(warnings);
         if self.steps.is_empty() {
             println!("nothing to send");
         } else if self.flags.dry_run {

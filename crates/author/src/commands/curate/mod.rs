@@ -6,6 +6,7 @@
 
 mod followers;
 mod plan;
+mod report;
 mod warnings;
 
 use std::path::PathBuf;
@@ -13,20 +14,17 @@ use std::path::PathBuf;
 use alloy::primitives::Address;
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_chain::Rpc;
 use ditto_core::address::parse_address;
-use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_evaluator::Code;
-use ditto_tx::sender::{Intent, Sender};
-use serde_json::{Value, json};
+use ditto_tx::sender::Sender;
 
-use self::plan::{Curated, NOTICE, Plan};
+use self::plan::Curated;
+use self::report::{Progress, Report, show_progress};
 use crate::chain::curators::{name, versions};
 use crate::chain::nodes::{self, At, RpcFlag};
-use crate::commands::sending::confirmed;
+use crate::commands::sending::{confirm, sender_for};
 use crate::model::decoder::Decoder;
 use crate::model::project::Project;
-use crate::model::units::counted;
 use crate::send::options::SigningFlags;
 use crate::send::steps::transaction_gas;
 use crate::send::{owner, preparation, risks};
@@ -85,6 +83,16 @@ pub(crate) struct CurateOptions {
 /// # Errors
 /// When a setting is missing or a step fails. The error gives the fix.
 pub(crate) async fn run(options: CurateOptions) -> anyhow::Result<()> {
+    if options.json {
+        let report = curate(&options, |_| {}).await?;
+        println!("{:#}", report.to_json());
+    } else {
+        curate(&options, show_progress).await?.show(&options);
+    }
+    Ok(())
+}
+
+async fn curate(options: &CurateOptions, progress: fn(Progress<'_>)) -> anyhow::Result<Report> {
     let mut project = Project::open(&options.path, &options.overrides)?;
     project.has_own_code()?;
     nodes::apply(&mut project.manifest, &options.rpc)?;
@@ -98,10 +106,9 @@ pub(crate) async fn run(options: CurateOptions) -> anyhow::Result<()> {
     let key = owner::load_if_needed(options.dry_run, options.key.as_ref(), &options.signing)?;
     let rpc = nodes::connect(&target_only).await?.remove(&target).context("the target chain is not connected")?;
     let block = nodes::block(&rpc, At::Latest).await?;
+    let network = preparation::network(&project, &rpc, contracts, block);
     let sender = match key {
-        Some(key) => {
-            Some(Sender::new(rpc.clone(), key, block.base_fee_per_gas.unwrap_or_default()).await?.for_command())
-        }
+        Some(key) => Some(sender_for(&network, key).await?),
         None => None,
     };
     let curator = sender.as_ref().map(Sender::address).or(options.curator);
@@ -109,89 +116,37 @@ pub(crate) async fn run(options: CurateOptions) -> anyhow::Result<()> {
         Some(curator) => versions(&rpc, contracts.registry, curator, name, &block).await?,
         None => Vec::new(),
     };
-    if !options.json {
-        match curator {
-            Some(curator) => {
-                println!("{BOLD}{curator}/{text}{BOLD:#} has {}", counted(versions.len(), "version"));
-            }
-            None => {
-                println!("{BOLD}{text}{BOLD:#}, as if it were new: the curator's address is unknown without its key")
-            }
-        }
-    }
-    let network = preparation::network(&project, &rpc, contracts, block);
+    progress(Progress::Found { curator, name: &text, versions: versions.len() });
     let curated = Curated { network: &network, curator, name, versions: &versions };
-    let Plan { steps, warnings, survey } = match options.withdraw {
+    let plan = match options.withdraw {
         Some(number) => curated.withdrawal(number)?,
         None => Box::pin(curated.announcement(&project, &options.accept, options.max_trials, options.dry_run)).await?,
     };
-    let notes = if options.withdraw.is_none() { vec![warnings::NOT_PUBLISHED] } else { Vec::new() };
-    if !options.json {
-        if let Some(survey) = &survey {
-            followers::show(survey);
-        }
-        for step in &steps {
-            println!("  {WARNING}send{WARNING:#}     {}", step.what);
-        }
-        for note in &notes {
-            println!("  {DIM}note{DIM:#}     {}", hanging(note, 11));
-        }
-        for warning in &warnings {
-            println!("  {WARNING}warning{WARNING:#}  {}", hanging(warning, 11));
-        }
-    }
+    progress(Progress::Planned(&plan));
     if options.strict
-        && let Some(survey) = &survey
+        && let Some(survey) = &plan.survey
         && !survey.is_clear()
     {
         bail!("{}\nNothing was sent or written, because of `--strict`", followers::warnings(survey).join("\n"));
     }
+    let mut written = None;
     if options.signing.file().is_some() {
         let from = curator.context("name the address that will send the transactions: `--curator ADDRESS`")?;
-        options.signing.write_once(&rpc, from, &steps, options.json).await?;
-    }
-    let transactions = match &sender {
-        Some(sender) if !options.dry_run && !steps.is_empty() => send(&rpc, sender, &steps, &options).await?,
-        _ => Vec::new(),
-    };
-    let steps: Vec<&String> = steps.iter().map(|step| &step.what).collect();
-
-    if options.json {
-        let output = json!({
-            "curator": curator, "name": text, "versions": versions.len(), "steps": steps, "transactions": transactions,
-            "warnings": warnings, "notes": notes, "followers": survey.as_ref().map(|survey| &survey.followers),
-            "followers_complete": survey.as_ref().map(|survey| survey.gaps.is_empty()),
-        });
-        println!("{}", serde_json::to_string_pretty(&output)?);
-    } else if options.dry_run {
-        println!("\n{DIM}nothing was sent (--dry-run){DIM:#}");
-    } else if steps.is_empty() {
-        println!("\n{GOOD}nothing to do: the last version has this code and policy{GOOD:#}");
-    } else if options.withdraw.is_none()
-        && let Some(curator) = curator
-    {
-        println!(
-            "\n{DIM}accounts follow it with this table in workflow.toml, and run updates after their own notice period:{DIM:#}"
-        );
-        println!("[follow]\ncurator = \"{curator}\"\nname = \"{text}\"\nnotice = {NOTICE} # seconds");
-    }
-    Ok(())
-}
-
-/// Asks, and sends the steps. Returns their transactions as JSON.
-async fn send(rpc: &Rpc, sender: &Sender, steps: &[Intent], options: &CurateOptions) -> anyhow::Result<Vec<Value>> {
-    if !options.yes && !options.json && !confirmed()? {
-        bail!("nothing was sent");
+        written = options.signing.write_once(&rpc, from, &plan.steps).await?;
     }
     let mut transactions = Vec::new();
-    for step in steps {
-        // A step can be estimated only after the earlier ones are mined.
-        let gas = transaction_gas(rpc, step, sender.payer(), &Decoder::standard()).await?;
-        let hash = sender.send(step, gas).await?.transaction_hash;
-        if !options.json {
-            println!("  {GOOD}done{GOOD:#}  {}  {hash}", step.what);
+    if let Some(sender) = &sender
+        && !options.dry_run
+        && !plan.steps.is_empty()
+    {
+        confirm(options.yes || options.json)?;
+        for step in &plan.steps {
+            // A step can be estimated only after the earlier ones are mined.
+            let gas = transaction_gas(&rpc, step, sender.payer(), &Decoder::standard()).await?;
+            let hash = sender.send(step, gas).await?.transaction_hash;
+            progress(Progress::Sent(step, hash));
+            transactions.push(hash);
         }
-        transactions.push(json!({ "what": step.what, "transaction": hash }));
     }
-    Ok(transactions)
+    Ok(Report { curator, name: text, versions: versions.len(), plan, written, transactions })
 }

@@ -13,7 +13,7 @@ use ditto_workflow::policy::Policy;
 use serde_json::json;
 
 use super::followers;
-use super::warnings::{NOT_FOR_VAULTS, own_addresses};
+use super::warnings::{NOT_FOR_VAULTS, NOT_PUBLISHED, own_addresses};
 use crate::chain::block::{Block, Rules};
 use crate::chain::network::Network;
 use crate::chain::owners::optional;
@@ -42,6 +42,7 @@ pub(super) struct Curated<'a> {
 #[derive(Default)]
 pub(super) struct Plan {
     pub steps: Vec<Intent>,
+    pub notes: Vec<&'static str>,
     pub warnings: Vec<String>,
     /// `None` if there is no update to try.
     pub survey: Option<Survey>,
@@ -104,7 +105,7 @@ impl Curated<'_> {
             warnings.extend(followers::warnings(&surveyed));
             survey = Some(surveyed);
         }
-        Ok(Plan { steps, warnings, survey })
+        Ok(Plan { steps, notes: vec![NOT_PUBLISHED], warnings, survey })
     }
 
     async fn survey(&self, project: &Project, update: &Update<'_>, max_trials: usize) -> Survey {

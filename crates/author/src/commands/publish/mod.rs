@@ -10,7 +10,6 @@ mod summary;
 use alloy::primitives::{B256, U256};
 use alloy::rpc::types::TransactionReceipt;
 use alloy::sol_types::SolEvent;
-use anyhow::bail;
 use ditto_chain::ContractsConfig;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_core::terminal::{DIM, GOOD, WARNING, hanging};
@@ -20,7 +19,9 @@ use crate::chain::block::Block;
 use crate::chain::inspect;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
-use crate::commands::sending::confirmed;
+use crate::commands::export::Written;
+use crate::commands::lines::{print_dry_run, print_warnings};
+use crate::commands::sending::confirm;
 use crate::model::decoder::Decoder;
 use crate::model::project::Project;
 use crate::model::units::grouped;
@@ -37,7 +38,7 @@ use crate::system::{PROGRAM, println};
 /// When a setting is missing or a step fails. The error gives the fix.
 pub(crate) async fn run(options: PublishOptions) -> anyhow::Result<()> {
     let prepared = Prepared::read(&options).await?;
-    let Prepared { project, network, keys, found, plan, steps, .. } = &prepared;
+    let Prepared { network, keys, found, plan, steps, .. } = &prepared;
     let Keys { owner, sender, payer } = keys;
     let rpc = network.rpc.clone();
     // If the account does not expose its owner, there is no balance to read.
@@ -65,37 +66,46 @@ pub(crate) async fn run(options: PublishOptions) -> anyhow::Result<()> {
             signed.rehearse(&rpc, sender.address()).await?;
         }
     }
-    if steps.all.is_empty() || options.dry_run {
-        // A file from an earlier run must not be sent again.
-        write_file(&prepared, &options.signing, false, true).await?;
-        if options.json {
-            println!("{}", serde_json::to_string_pretty(&summary::report(&prepared, &[], plan.published))?);
-        } else if options.dry_run && !steps.all.is_empty() {
-            println!("\n{DIM}nothing was sent (--dry-run){DIM:#}");
-        } else if let Some(id) = plan.published {
-            print_next_steps(&prepared.project, &options, prepared.network, id).await;
-        }
-        return Ok(());
-    }
-    if !options.yes && !options.json && sender.is_some() && !confirmed()? {
-        bail!("nothing was sent");
-    }
+    let proceeds = !steps.all.is_empty() && !options.dry_run;
     let outcome = match sender {
-        Some(sender) => send_steps(&prepared, sender, options.json).await?,
-        None => Published { transactions: Vec::new(), id: plan.published },
+        Some(sender) if proceeds => {
+            confirm(options.yes || options.json)?;
+            send_steps(&prepared, sender, options.json).await?
+        }
+        _ => Published { transactions: Vec::new(), id: plan.published },
     };
-    write_file(&prepared, &options.signing, sender.is_none(), options.json).await?;
+    // Even without steps: a file from an earlier run must not be sent again.
+    let written = write_file(&prepared, &options.signing, proceeds && sender.is_none()).await?;
     if options.json {
         println!("{}", serde_json::to_string_pretty(&summary::report(&prepared, &outcome.transactions, outcome.id))?);
-    } else if !steps.sends_operation {
-        if options.signing.file().is_none() {
-            summary::calls_for_the_wallet(steps);
-        }
-    } else if let Some(id) = outcome.id {
-        println!("\n{GOOD}{} is workflow {id}{GOOD:#} of account {}", project.manifest.name, plan.wanted.account);
-        print_next_steps(&prepared.project, &options, prepared.network, id).await;
+    } else {
+        show_outcome(prepared, &options, outcome.id, written).await;
     }
     Ok(())
+}
+
+/// Ends the text. `id` is the workflow's, if it is published.
+async fn show_outcome(prepared: Prepared, options: &PublishOptions, id: Option<u64>, written: Option<Written>) {
+    let Prepared { project, network, plan, steps, .. } = prepared;
+    if steps.all.is_empty() {
+        if let Some(id) = id {
+            print_next_steps(&project, options, network, id).await;
+        }
+        return;
+    }
+    if let Some(written) = &written {
+        written.show();
+    }
+    if options.dry_run {
+        print_dry_run();
+    } else if !steps.sends_operation {
+        if written.is_none() {
+            summary::calls_for_the_wallet(&steps);
+        }
+    } else if let Some(id) = id {
+        println!("\n{GOOD}{} is workflow {id}{GOOD:#} of account {}", project.manifest.name, plan.wanted.account);
+        print_next_steps(&project, options, network, id).await;
+    }
 }
 
 /// Shows the plan with its warnings, and refuses the risks among them. `balance` is the sender's.
@@ -105,9 +115,7 @@ fn review(prepared: &Prepared, options: &PublishOptions, balance: Option<U256>) 
     if !options.json {
         summary::show(prepared, balance);
         let refused = refusal.as_ref().map_or(&[][..], |refusal| &refusal.findings);
-        for warning in warnings.iter().filter(|warning| !refused.contains(warning)) {
-            println!("  {WARNING}warning{WARNING:#}  {}", hanging(&warning.to_string(), 11));
-        }
+        print_warnings(warnings.iter().filter(|warning| !refused.contains(warning)));
     }
     let Some(refusal) = refusal else { return Ok(()) };
     if options.json {
@@ -216,10 +224,9 @@ async fn write_file(
     prepared: &Prepared,
     signing: &SigningFlags,
     with_content: bool,
-    quiet: bool,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<Option<Written>> {
     if signing.file().is_none() {
-        return Ok(());
+        return Ok(None);
     }
     let Prepared { network, plan, steps, .. } = prepared;
     let mut intents = Vec::new();
@@ -234,7 +241,7 @@ async fn write_file(
     let (from, calls) =
         crate::send::direct::account_calls(network, plan.wanted.account, operation.0, operation.1).await?;
     intents.extend(calls);
-    signing.write_once(&network.rpc, from, &intents, quiet).await
+    signing.write_once(&network.rpc, from, &intents).await
 }
 
 fn published_id(receipt: &TransactionReceipt, contracts: &ContractsConfig) -> Option<u64> {
