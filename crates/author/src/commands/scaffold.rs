@@ -58,7 +58,7 @@ pub(crate) struct NewOptions {
 /// When the directory is not empty or cannot be written.
 pub(crate) fn new(options: &NewOptions) -> anyhow::Result<()> {
     let path = &options.path;
-    let network = options.network.as_deref().map(network).transpose()?.unwrap_or_else(Network::local);
+    let network = Network::read_or_local(options.network.as_deref())?;
     let table = options.recipient.map_or(TABLE.into(), |recipient| {
         TABLE.replace(PLACEHOLDER_NOTE, "").replace(&PLACEHOLDER_RECIPIENT.to_string(), &recipient.to_string())
     });
@@ -152,9 +152,12 @@ pub(crate) struct Network {
 }
 
 impl Network {
-    /// A local anvil without further information.
-    pub(crate) fn local() -> Self {
-        Self { target: 31_337, first_block: None, tables: LOCAL.to_owned(), chains: vec![31_337] }
+    /// The network in this file, or else a local anvil without further information.
+    pub(crate) fn read_or_local(file: Option<&Path>) -> anyhow::Result<Self> {
+        match file {
+            Some(file) => network(file),
+            None => Ok(Self { target: 31_337, first_block: None, tables: LOCAL.to_owned(), chains: vec![31_337] }),
+        }
     }
 }
 

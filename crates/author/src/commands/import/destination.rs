@@ -6,11 +6,12 @@ use alloy::primitives::Address;
 use anyhow::Context;
 use clap::Args;
 use ditto_core::address::parse_address;
-use ditto_core::terminal::{BOLD, GOOD, WARNING, hanging};
+use ditto_core::terminal::{BOLD, GOOD};
 use serde_json::{Value, json};
 
 use crate::chain::nodes::RpcFlag;
-use crate::commands::scaffold::{self, Network};
+use crate::commands::lines::print_warnings;
+use crate::commands::scaffold::Network;
 use crate::model::project::Project;
 use crate::model::publication;
 use crate::system::{self, PROGRAM, println};
@@ -37,11 +38,7 @@ pub(crate) struct Destination {
 
 impl Destination {
     pub(super) fn network(&self) -> anyhow::Result<Network> {
-        self.network.as_deref().map_or_else(|| Ok(Network::local()), scaffold::network)
-    }
-
-    pub(super) fn directory(&self, name: &str) -> PathBuf {
-        if self.out.as_os_str() == "." { name.into() } else { self.out.join(name) }
+        Network::read_or_local(self.network.as_deref())
     }
 
     /// Prints what the workflow `does`, or with `--json` these `fields`.
@@ -54,12 +51,15 @@ impl Destination {
             return;
         }
         println!("{GOOD}made{GOOD:#} {shown}: {does}");
-        for warning in warnings {
-            println!("  {WARNING}warning{WARNING:#}  {}", hanging(warning, 11));
-        }
+        print_warnings(warnings);
         println!("\nNext:");
         println!("  {BOLD}{PROGRAM} run {shown}{BOLD:#}   tries it as your account; nothing is sent");
     }
+}
+
+/// The directory of the workflow with this name.
+pub(super) fn directory_in(out: &Path, name: &str) -> PathBuf {
+    if out.as_os_str() == "." { name.into() } else { out.join(name) }
 }
 
 /// Removes a workflow that was just written if it could not be published, so that the command can be repeated.

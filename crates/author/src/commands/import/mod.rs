@@ -22,7 +22,7 @@ use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use serde::Serialize;
 use serde_json::Value;
 
-use self::destination::Destination;
+use self::destination::{Destination, directory_in};
 use crate::commands::scaffold::{self, Network};
 use crate::model::decoder::Decoder;
 use crate::model::document::{self, Import, ImportError, ImportedJob, MAX_DOCUMENT, Options};
@@ -155,7 +155,7 @@ pub(crate) async fn run(options: &ImportOptions) -> anyhow::Result<bool> {
         let contract = options
             .contract
             .context("which contract? `workflow import upkeep ADDRESS`. (A document of that name is `./upkeep`)")?;
-        return upkeep::run(contract, options).await;
+        return upkeep::run(contract, options).await.map(|()| true);
     }
     if options.contract.is_some() || options.upkeep.are_given() {
         bail!(
@@ -251,8 +251,7 @@ fn import_document(
                 imported: job,
                 owner: import.owner,
             });
-            let is_current_dir = options.out.as_os_str() == ".";
-            let directory = if is_current_dir { PathBuf::from(&name) } else { options.out.join(&name) };
+            let directory = directory_in(&options.out, &name);
             match write(&directory, &text, job)? {
                 Ok(made) => report.workflows.push(JobReport { chain: *chain, added: import.added.clone(), ..made }),
                 Err(problem) => {
@@ -301,8 +300,7 @@ fn write(directory: &Path, text: &str, job: &ImportedJob) -> anyhow::Result<Resu
             format!("{shown} is there already, and not an empty directory: say with `--out` where else to put it");
         return Ok(Err(problem));
     }
-    let manifest = directory.join(MANIFEST);
-    system::write(&manifest, text).with_context(|| format!("cannot write {}", manifest.display()))?;
+    scaffold::write(&directory.join(MANIFEST), text)?;
     let opened = Project::open(directory, &[]).map_err(|error| format!("{error:#}"));
     let made = opened.and_then(|project| check_round_trip(&project, job).map(|()| report(&project, job, directory)));
     if made.is_err() {

@@ -10,7 +10,7 @@ use ditto_core::terminal::hanging;
 use serde_json::json;
 
 use crate::chain::nodes::{self, At};
-use crate::commands::import::destination::{Destination, keep_if_valid};
+use crate::commands::import::destination::{Destination, directory_in, keep_if_valid};
 use crate::commands::import::endpoint::Endpoint;
 use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
@@ -78,7 +78,7 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
     let list = List::read(&flags.file, flags.token, decimals, &choices)?;
     list.check_total(&flags.total).context("--total")?;
     let summary = list.summary();
-    let directory = destination.directory(flags.name.as_deref().unwrap_or("payroll"));
+    let directory = directory_in(&destination.out, flags.name.as_deref().unwrap_or("payroll"));
     let copy = directory.join(COPY);
     let public = if flags.id_column.is_some() { "ids, addresses" } else { "addresses" };
     let mut warnings = vec![

@@ -12,7 +12,7 @@ use ditto_core::address::parse_address;
 use ditto_core::terminal::hanging;
 use serde_json::json;
 
-use crate::commands::import::destination::{Destination, keep_if_valid};
+use crate::commands::import::destination::{Destination, directory_in, keep_if_valid};
 use crate::commands::import::endpoint::Endpoint;
 use crate::commands::import::fee_cap::FeeCap;
 use crate::commands::placeholders::quoted;
@@ -83,7 +83,7 @@ pub(super) async fn run(flags: &ResolverFlags, destination: &Destination) -> any
         ("ENTRY", entry),
     ];
     let script = SCRIPT.replace("\"@FUNCTION@\"", &json!(format!("function {called}")).to_string());
-    let directory = destination.directory(&format!("resolver-{}", hex::encode(&resolver[..4])));
+    let directory = directory_in(&destination.out, &format!("resolver-{}", hex::encode(&resolver[..4])));
     scaffold::make(&directory, &network, destination.account, &script, TABLE, &values)?;
     keep_if_valid(&directory)?;
     let through = proxy.map_or_default(|proxy| format!(" through {proxy}"));

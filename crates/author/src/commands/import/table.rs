@@ -6,6 +6,7 @@ use std::path::Path;
 use alloy::primitives::{Address, FixedBytes};
 use serde_json::Value;
 
+use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::Network;
 use crate::model::amount::Amount;
 use crate::model::document::ImportedJob;
@@ -57,7 +58,7 @@ fn write(source: &Source<'_>, out: &mut String) -> std::fmt::Result {
         source.imported.id
     )?;
     writeln!(out, "# due, without a script. `{PROGRAM} check` says what is missing or wrong.\n")?;
-    writeln!(out, "name = {}", string(source.name))?;
+    writeln!(out, "name = {}", quoted(source.name))?;
     match source.account {
         Some(account) => writeln!(out, "account = \"{account}\"")?,
         None => {
@@ -114,7 +115,7 @@ fn triggers(source: &Source<'_>, out: &mut String) -> std::fmt::Result {
                 writeln!(
                     out,
                     "cron = {}                # UTC",
-                    string(params["schedule"].as_str().unwrap_or_default())
+                    quoted(params["schedule"].as_str().unwrap_or_default())
                 )?;
             }
             kind => {
@@ -185,7 +186,7 @@ fn policy(source: &Source<'_>, out: &mut String) -> std::fmt::Result {
                 })
                 .find(|function| function.selector() == rule.selector);
             let call = named.map_or_else(|| rule.selector.to_string(), |function| function.signature());
-            writeln!(out, "call = {}", string(&call))?;
+            writeln!(out, "call = {}", quoted(&call))?;
         }
         if !rule.maxValue.is_zero() {
             writeln!(out, "max_value = \"{}\"", Amount(rule.maxValue))?;
@@ -226,10 +227,6 @@ fn number(value: &Value) -> Option<u64> {
 /// A line with an explanation after it.
 fn write_with_note(out: &mut String, line: &str, note: &str) -> std::fmt::Result {
     writeln!(out, "{line:<NOTES$} # {note}")
-}
-
-fn string(text: &str) -> toml::Value {
-    toml::Value::String(text.to_owned())
 }
 
 /// Converts JSON into TOML, which has neither null nor integers beyond signed 64 bits. Such integers become text,

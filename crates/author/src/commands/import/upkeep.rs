@@ -7,13 +7,15 @@ use alloy::primitives::{Address, Bytes, hex};
 use anyhow::{Context, bail};
 use clap::Args;
 use ditto_core::address::parse_address;
-use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_core::terminal::{BOLD, DIM, GOOD, hanging};
 use serde_json::json;
 
 use crate::chain::nodes::RpcFlag;
 use crate::commands::import::ImportOptions;
+use crate::commands::import::destination::directory_in;
 use crate::commands::import::endpoint::Endpoint;
 use crate::commands::import::fee_cap::FeeCap;
+use crate::commands::lines::print_warnings;
 use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
 use crate::model::project::Project;
@@ -75,9 +77,9 @@ enum Interface {
 }
 
 /// Creates the workflow, and prints the next steps.
-pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::Result<bool> {
+pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::Result<()> {
     let UpkeepFlags { check_data, log_of, event, rpc, fee_cap } = &options.upkeep;
-    let network = options.network.as_deref().map(scaffold::network).transpose()?.unwrap_or_else(Network::local);
+    let network = Network::read_or_local(options.network.as_deref())?;
     let mut warnings = Vec::new();
     match inspect_contract(&network, rpc, contract).await {
         Ok(Interface::Logs) if event.is_none() => bail!(
@@ -109,8 +111,7 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
             "# In every slot the contract is asked. A larger number is enough for most.\n[[triggers]]\nevery = 1".into()
         }
     };
-    let name = format!("upkeep-{}", hex::encode(&contract[..4]));
-    let directory = if options.out.as_os_str() == "." { name.into() } else { options.out.join(name) };
+    let directory = directory_in(&options.out, &format!("upkeep-{}", hex::encode(&contract[..4])));
     let values = [
         ("TRIGGER", trigger),
         ("FEECAP", fee_cap.line()),
@@ -131,13 +132,11 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
             "notes": fee_cap.note().as_slice(),
         });
         println!("{}", serde_json::to_string_pretty(&output)?);
-        return Ok(true);
+        return Ok(());
     }
     let shown = directory.display();
     println!("{GOOD}made{GOOD:#} {shown}: it asks {contract} and calls its performUpkeep when it says so");
-    for warning in warnings {
-        println!("  {WARNING}warning{WARNING:#}  {}", hanging(&warning, 11));
-    }
+    print_warnings(&warnings);
     println!("\nNext:");
     println!("  {BOLD}{PROGRAM} run {shown}{BOLD:#}   asks it now, and tries the call as your account");
     println!(
@@ -147,7 +146,7 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
     if let Some(note) = fee_cap.note() {
         println!("\n{}", hanging(note, 0));
     }
-    Ok(true)
+    Ok(())
 }
 
 async fn inspect_contract(network: &Network, flags: &[RpcFlag], contract: Address) -> anyhow::Result<Interface> {
