@@ -12,6 +12,25 @@ use serde_json::{Value, json};
 
 use crate::config::{ConfigError, Layers};
 
+/// The keys of [`Addresses`].
+const ADDRESS_KEYS: [&str; 6] =
+    ["account_factory", "ditto_entry_point", "curated_calls", "l1_chain", "avs_governance", "l1_obls"];
+
+/// The rules of `[network]` that a [`Change`] can set: its keys, except `chains`.
+pub(super) const CHANGEABLE_RULES: [&str; 11] = [
+    "aggregator",
+    "ranks",
+    "fallback_delay_ms",
+    "batch_tasks",
+    "batch_gas",
+    "verification_gas",
+    "pre_verification_gas",
+    "priority_fee_wei",
+    "validity_slots",
+    "attempts",
+    "event_catch_up_slots",
+];
+
 /// A network's contracts that its AttestationCenter does not name.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -54,7 +73,7 @@ impl Extensions {
 
     /// Refuses credentials, and builders without TLS: governance could make nodes post to their private networks.
     #[cfg(not(target_family = "wasm"))]
-    pub(super) fn check_builders(&self, chain: u64) -> Result<(), (String, String)> {
+    pub(super) fn check_builders(&self, chain: u64) -> Result<(), String> {
         let is_local = ditto_protocol::Chain::by_id(chain).is_some_and(|chain| chain.is_local());
         let problem = |url: &String| match url.parse::<Url>() {
             Ok(url) if !url.username().is_empty() || url.password().is_some() || url.query().is_some() => Some(
@@ -65,7 +84,7 @@ impl Extensions {
         };
         for (number, url) in (1..).zip(&self.submission.builders) {
             if let Some(problem) = problem(url) {
-                return Err(("submission.builders".into(), format!("builder {number} {problem}")));
+                return Err(format!("builder {number} {problem}"));
             }
         }
         Ok(())
@@ -99,8 +118,8 @@ impl Extensions {
 fn is_known(key: &str) -> bool {
     match key.split('.').collect::<Vec<_>>()[..] {
         ["network", name] => NetworkConfig::is_optional_rule(name),
-        ["addresses", name] => json!(Addresses::default()).get(name).is_some(),
-        ["changes", _, name] => json!(Change::default()).get(name).is_some(),
+        ["addresses", name] => ADDRESS_KEYS.contains(&name),
+        ["changes", _, name] => CHANGEABLE_RULES.contains(&name),
         ["changes", _, "chains", _, "pin_lag_seconds"] => true,
         ["submission", "builders" | "public_after_blocks"] => true,
         _ => false,
@@ -136,4 +155,22 @@ fn settings(prefix: &str, table: &Value) -> Vec<String> {
         _ => vec![format!("{prefix}{name} = {value}")],
     };
     table.as_object().into_iter().flatten().flat_map(lines).collect()
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+
+    fn keys(table: &Value) -> BTreeSet<&str> {
+        table.as_object().unwrap().keys().map(String::as_str).collect()
+    }
+
+    #[test]
+    fn the_known_keys_are_the_fields_of_their_structs() {
+        assert_eq!(keys(&json!(Addresses::default())), BTreeSet::from(ADDRESS_KEYS));
+        assert_eq!(keys(&json!(Change::default())), BTreeSet::from(CHANGEABLE_RULES));
+    }
 }

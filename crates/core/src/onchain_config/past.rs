@@ -10,6 +10,7 @@ use ditto_protocol::edition::EditionStarts;
 use ditto_protocol::network::{ChainChange, Change, Changes, NetworkConfig};
 use serde_json::json;
 
+use super::extensions::CHANGEABLE_RULES;
 use super::guarded::{FIRST_NOTICED_EDITION, Rules, earliest_edition_start};
 use super::history::Text;
 use super::notice::{self, Notice, Settled};
@@ -103,10 +104,9 @@ impl<'a> Timeline<'a> {
     pub(super) fn new(own: &'a NetworkConfig, texts: &'a [Text<'a>]) -> Self {
         let complete = || texts.iter().filter(|text| text.content.is_complete).map(|text| &text.content.announced);
         let tables: Vec<_> = complete().map(|announced| json!(announced.network)).collect();
-        let changeable = json!(Change::default());
-        let names = changeable.as_object().into_iter().flat_map(|rules| rules.keys());
-        let edited_rules = names
-            .flat_map(|name| [name.clone(), format!("edition_2_{name}")])
+        let edited_rules = CHANGEABLE_RULES
+            .into_iter()
+            .flat_map(|name| [name.to_owned(), format!("edition_2_{name}")])
             .filter(|name| tables.windows(2).any(|pair| pair[0][name] != pair[1][name]))
             .collect();
         let changes = complete().flat_map(|announced| announced.changes.values());

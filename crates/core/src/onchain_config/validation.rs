@@ -13,7 +13,7 @@ use ditto_protocol::network::{Change, Changes, NetworkConfig};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::extensions::{Addresses, Extensions};
+use super::extensions::{Addresses, CHANGEABLE_RULES, Extensions};
 use crate::config::{self, ConfigError, Layers, Lint, Origin};
 
 /// Least number of slots between an announcement and a change in it. Nodes poll three times meanwhile.
@@ -126,7 +126,7 @@ pub(super) fn parse(contract: Address, text: &str, chain: u64, schedule: SlotSch
     let SharedConfig { network, chains, registry_first_block: first_block, p2p } = loaded.value;
     let extensions = Extensions::read(contract, text)?;
     #[cfg(not(target_family = "wasm"))]
-    extensions.check_builders(chain).map_err(|(key, cause)| refuse(key, cause))?;
+    extensions.check_builders(chain).map_err(|cause| refuse("submission.builders".to_owned(), cause))?;
     let Extensions { addresses, changes, .. } = extensions;
     #[cfg(not(target_family = "wasm"))]
     p2p.validate().map_err(|error| refuse(format!("p2p.{}", error.field), error.to_string()))?;
@@ -228,7 +228,7 @@ impl Announced {
                 refusal_to_move(from, now).or_else(|| (!is_ahead(name)).then(|| too_early.clone()))
             } else if is_added && is_ahead("edition_2_from") {
                 None
-            } else if json!(Change::default()).get(changeable).is_some() {
+            } else if CHANGEABLE_RULES.contains(&changeable) {
                 Some(format!("another value would split the nodes; keep it, and add `changes.SLOT.{changeable}`"))
             } else if let Some(id) = self.pin_lags.keys().find(|id| !previous.pin_lags.contains_key(id)) {
                 Some(format!("remove the table, and add the chain with `changes.SLOT.chains.{id}.pin_lag_seconds`"))
