@@ -88,7 +88,7 @@ pub fn sift<S: Scheme<Key = ditto_protocol::bls::PublicKey>, Tag>(
     found
 }
 
-/// The result of sorting gossiped votes.
+/// The result of classifying gossiped votes.
 #[derive(Debug)]
 pub struct Sorted<S: Scheme> {
     /// Valid, alone or as part of a valid sum.
@@ -100,11 +100,20 @@ pub struct Sorted<S: Scheme> {
     pub checks: u64,
 }
 
-/// Sorts votes with a limited number of checks; several may be in one member's name. Large groups are checked
-/// first, so that a few checks clear many votes: forgeries usually arrive together, and votes are in order of
-/// arrival. `failed`: the sum of all votes is known to fail. `deep`: an earlier attempt decided too little, so the
-/// search follows each failing group to its end first; then every few checks decide a vote, however the forgeries
-/// are distributed.
+/// The order in which [`classify`] checks groups of votes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SearchOrder {
+    /// The sum of all votes, then ever smaller groups. So a few checks clear many votes: forgeries usually arrive
+    /// together, and votes are in order of arrival.
+    WholeFirst,
+    /// As [`Self::WholeFirst`], but without the sum of all votes, which is known to fail.
+    HalvesFirst,
+    /// As [`Self::HalvesFirst`], but follows each failing group to its end first. Then every few checks decide a vote,
+    /// however the forgeries are distributed.
+    DepthFirst,
+}
+
+/// Adapts the flags of `check_gossiped` to [`classify`]. `deep` counts only with `failed`.
 pub fn sort<S: Scheme<Key = ditto_protocol::bls::PublicKey>>(
     set: &OperatorSet,
     votes: &[(usize, S::Signature)],
@@ -112,6 +121,24 @@ pub fn sort<S: Scheme<Key = ditto_protocol::bls::PublicKey>>(
     checks: u64,
     failed: bool,
     deep: bool,
+    rng: &mut impl RngExt,
+) -> Sorted<S> {
+    let order = match (failed, deep) {
+        (false, _) => SearchOrder::WholeFirst,
+        (true, false) => SearchOrder::HalvesFirst,
+        (true, true) => SearchOrder::DepthFirst,
+    };
+    classify::<S>(set, votes, digest, checks, order, rng)
+}
+
+/// Classifies votes as valid, invalid or undecided, with at most `max_checks` checks. Several may be in one member's
+/// name.
+pub fn classify<S: Scheme<Key = ditto_protocol::bls::PublicKey>>(
+    set: &OperatorSet,
+    votes: &[(usize, S::Signature)],
+    digest: &[u8; 32],
+    max_checks: u64,
+    order: SearchOrder,
     rng: &mut impl RngExt,
 ) -> Sorted<S> {
     let keyed = votes.iter().filter_map(|(index, signature)| {
@@ -127,13 +154,13 @@ pub fn sort<S: Scheme<Key = ditto_protocol::bls::PublicKey>>(
     let leaves: Vec<S::Sum> = keyed.iter().map(|vote| S::weighted(vote.signature, vote.key, weight(rng))).collect();
     let (tree, sum) = build_tree::<S>(&leaves, 0);
     let mut waiting = match &tree {
-        Tree::Fork { sums, halves } if failed => halves.iter().zip(sums).collect(),
+        Tree::Fork { sums, halves } if order != SearchOrder::WholeFirst => halves.iter().zip(sums).collect(),
         _ => VecDeque::from([(&tree, &sum)]),
     };
     let vote = |at: usize| (keyed[at].index, keyed[at].signature.clone());
     let mut open = Vec::new();
     while let Some((node, sum)) = waiting.pop_front() {
-        if checker.checks >= checks {
+        if checker.checks >= max_checks {
             open.extend(node.span());
             continue;
         }
@@ -141,7 +168,7 @@ pub fn sort<S: Scheme<Key = ditto_protocol::bls::PublicKey>>(
             Tree::Leaf(at) if checker.check_single(&keyed[*at]) => sorted.sound.push(vote(*at)),
             Tree::Leaf(_) => sorted.bad += 1,
             Tree::Fork { .. } if checker.check_sum(sum) => sorted.sound.extend(node.span().map(vote)),
-            Tree::Fork { sums, halves } if deep => {
+            Tree::Fork { sums, halves } if order == SearchOrder::DepthFirst => {
                 for half in halves.iter().zip(sums).rev() {
                     waiting.push_front(half);
                 }

@@ -211,7 +211,7 @@ proptest! {
     fn unverified_votes_are_sorted_within_the_check_budget(
         kinds in proptest::collection::vec(kind(), 1..24),
         checks in 0u64..64,
-        failed: bool,
+        order in prop_oneof![Just(SearchOrder::WholeFirst), Just(SearchOrder::HalvesFirst), Just(SearchOrder::DepthFirst)],
         seed: u64,
     ) {
         let set = equals(kinds.len());
@@ -220,12 +220,12 @@ proptest! {
         let all = errors(&kinds).into_iter().chain(forged).flat_map(|(index, held)| held.into_iter().map(move |vote| (index, vote)));
         let all: Vec<_> = all.collect();
         let given: Vec<_> = all.iter().map(|(index, (signature, _))| (*index, *signature)).collect();
-        let sorted = sort::<Errors>(&set, &given, &DIGEST, checks, failed, seed % 2 == 0, &mut rng(seed));
+        let sorted = classify::<Errors>(&set, &given, &DIGEST, checks, order, &mut rng(seed));
         prop_assert!(sorted.checks <= checks);
         prop_assert_eq!(sorted.sound.len() + sorted.bad + sorted.open.len(), given.len());
         let honest = |vote: &(usize, u128)| all.iter().any(|(index, (signature, kind))| (*index, *signature) == *vote && !kind.is_bad());
         prop_assert!(sorted.sound.iter().all(honest), "seed {}", seed);
-        let everything = sort::<Errors>(&set, &given, &DIGEST, u64::MAX, failed, seed % 2 == 0, &mut rng(seed));
+        let everything = classify::<Errors>(&set, &given, &DIGEST, u64::MAX, order, &mut rng(seed));
         prop_assert_eq!(everything.sound.len(), all.iter().filter(|(_, (_, kind))| !kind.is_bad()).count(), "seed {}", seed);
         prop_assert!(everything.open.is_empty());
     }
