@@ -18,9 +18,7 @@ fn exit_on_output_failure(binary: &'static str) {
         if panics::are_caught() {
             return;
         }
-        let payload = panic.payload();
-        let message = payload.downcast_ref::<String>().map(String::as_str).or(payload.downcast_ref::<&str>().copied());
-        match message.and_then(|message| message.strip_prefix(PRINT_FAILURE)) {
+        match panic.payload_as_str().and_then(|message| message.strip_prefix(PRINT_FAILURE)) {
             None => previous_hook(panic),
             Some(cause) if cause.contains("Broken pipe") => std::process::exit(0),
             Some(cause) => {

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use alloy::primitives::Address;
 use serde_json::{Map, Value, json};
 
+use super::layers::value_at;
 use super::{ConfigError, Layers, Origin};
 use ditto_protocol::network::NetworkConfig;
 
@@ -163,7 +164,7 @@ impl Layers {
     pub(crate) fn differing(&self, config: &Value) -> Vec<Difference> {
         let mut differences = Vec::new();
         for (key, announced) in self.values() {
-            let found = key.split('.').try_fold(config, |value, level| value.get(level)).unwrap_or(&Value::Null);
+            let found = value_at(config, key).unwrap_or(&Value::Null);
             if !is_same(found, announced) {
                 differences.push(Difference { key: key.clone(), found: found.clone(), told: announced.clone() });
             }

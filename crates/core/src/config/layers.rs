@@ -12,11 +12,6 @@ use super::redact::excerpt;
 use super::{ConfigError, Origin, redacted, remedy};
 use crate::{exposed, text};
 
-/// A value whose type is not decided yet: text that is also a valid TOML value.
-pub(super) struct Ambiguous {
-    pub(super) text: String,
-}
-
 /// The sources of a configuration. Later ones override earlier ones, except that flags always override the
 /// environment.
 #[derive(Default)]
@@ -26,8 +21,8 @@ pub struct Layers {
     pub(crate) tree: Map<String, Value>,
     /// The source of each value, by dotted key.
     pub(crate) origins: BTreeMap<String, Origin>,
-    /// Values from environment or flags that were read as something other than text.
-    pub(super) ambiguous: BTreeMap<String, Ambiguous>,
+    /// The original text of the values from environment or flags that were read as something other than text.
+    pub(super) ambiguous: BTreeMap<String, String>,
     /// Variables that are not configuration.
     ignored: BTreeSet<String>,
 }
@@ -124,7 +119,7 @@ impl Layers {
             Some(toml::Value::Table(table)) => self.set_table(key, table, &|_| origin.clone())?,
             Some(value) => {
                 self.set(key, to_json(value), origin)?;
-                self.ambiguous.insert(key.to_owned(), Ambiguous { text });
+                self.ambiguous.insert(key.to_owned(), text);
             }
         }
         Ok(())
@@ -232,6 +227,11 @@ impl Layers {
         let names = |key: &String| self.get(key)?.as_str().map(str::to_owned);
         self.origins.keys().filter(|key| names_secret(key)).filter_map(names).collect()
     }
+}
+
+/// The value of a dotted key in a tree.
+pub(super) fn value_at<'a>(tree: &'a Value, key: &str) -> Option<&'a Value> {
+    key.split('.').try_fold(tree, |value, level| value.get(level))
 }
 
 /// Describes a syntax error in TOML without quoting the file.

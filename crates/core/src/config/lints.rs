@@ -9,6 +9,7 @@ use alloy::primitives::Address;
 use serde_json::Value;
 
 use super::Origin;
+use super::layers::value_at;
 use crate::address::mistyped;
 
 /// Unix times from this on are taken for milliseconds. In seconds, this is the year 5138; in milliseconds, 1973.
@@ -46,7 +47,7 @@ pub(super) fn lint(tree: &Value, origins: &BTreeMap<String, Origin>) -> Vec<Lint
     let mut found = Vec::new();
     let mut contracts: BTreeMap<(&str, Address), &str> = BTreeMap::new();
     for (key, origin) in origins {
-        let Some(value) = key.split('.').try_fold(tree, |value, level| value.get(level)) else { continue };
+        let Some(value) = value_at(tree, key) else { continue };
         let mut warn = |cause: String| found.push(Lint { key: key.clone(), origin: origin.clone(), cause });
         let levels: Vec<&str> = key.split('.').collect();
         match levels.as_slice() {

@@ -9,6 +9,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+use super::layers::value_at;
 use super::{Lint, Origin};
 
 /// A unit of time, and its neighbours, which differ by a factor of a thousand.
@@ -103,7 +104,7 @@ fn default_value<T: DeserializeOwned + Serialize>(tree: &Value, key: &str) -> Op
 }
 
 fn number(tree: &Value, key: &str) -> Option<u64> {
-    key.split('.').try_fold(tree, |value, level| value.get(level))?.as_u64()
+    value_at(tree, key)?.as_u64()
 }
 
 #[cfg(test)]

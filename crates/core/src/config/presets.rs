@@ -124,10 +124,9 @@ impl Layers {
             self.named_presets(chosen, submission)?;
         }
         // Variables and flags may give a number as text.
-        let target = self.tree.get("network").and_then(|network| network.get("target_chain"));
+        let target = self.get("network.target_chain");
         let target = target.and_then(|id| id.as_u64().or_else(|| id.as_str()?.parse().ok()));
-        let ids = self.tree.get("chains").and_then(Value::as_object).into_iter().flat_map(serde_json::Map::keys);
-        for preset in ids.filter_map(|id| Preset::of(id.parse().ok()?)).collect::<Vec<_>>() {
+        for preset in self.names_in("chains").into_iter().filter_map(|id| Preset::of(id.parse().ok()?)) {
             for (key, value) in preset.own_values((target == Some(preset.chain)).then_some(submission)) {
                 self.set_if_absent(&key, value, &Origin::Preset(preset.name))?;
             }

@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use super::distance::nearest;
-use super::layers::Ambiguous;
+use super::layers::value_at;
 use super::lints::lint;
 use super::magnitude;
 use super::presets::hint;
@@ -123,7 +123,7 @@ impl Layers {
                 if is_missing_field { None } else { ambiguous.keys().find(|leaf| touches(&key, leaf)).cloned() };
             let failure = Failure { key, error, written };
             match culprit.and_then(|leaf| ambiguous.remove_entry(&leaf)) {
-                Some((leaf, Ambiguous { text })) => {
+                Some((leaf, text)) => {
                     put(&mut tree, &leaf, Value::String(text));
                     if first.as_ref().is_none_or(|first| !touches(&first.key, &failure.key)) {
                         first = Some(failure);
@@ -146,7 +146,7 @@ fn find_pasted_secret(tree: &Value, origins: &BTreeMap<String, Origin>) -> Optio
         names_source || key.starts_with("chains.") || (key.starts_with("keys") && !key.ends_with(".password_file"))
     };
     let is_secret = |key: &&String| {
-        let text = get(tree, key).and_then(Value::as_str).unwrap_or_default();
+        let text = value_at(tree, key).and_then(Value::as_str).unwrap_or_default();
         // The id of a Pyth price has 32 bytes too.
         let is_price_id = key.starts_with("feeds.") && key.ends_with(".pyth");
         !is_checked_elsewhere(key) && !is_price_id && (is_key(text) || is_phrase(text))
@@ -217,7 +217,7 @@ fn explain(failure: Failure, tree: &Value, origins: &BTreeMap<String, Origin>) -
     }
     // serde does not say which key of a table with numeric keys, such as `chains`, is not a number.
     if let Some(table) = key.strip_suffix(".?")
-        && let Some(entries) = get(tree, table).and_then(Value::as_object)
+        && let Some(entries) = value_at(tree, table).and_then(Value::as_object)
         && let Some(bad) = entries.keys().find(|name| !is_number(name))
     {
         let key = format!("{table}.{bad}");
@@ -247,10 +247,6 @@ fn entry<'a>(tree: &'a Value, key: &str) -> Option<&'a Value> {
         Some((list, index)) => value.get(list)?.get(index),
         None => value.get(level),
     })
-}
-
-fn get<'a>(tree: &'a Value, key: &str) -> Option<&'a Value> {
-    key.split('.').try_fold(tree, |value, level| value.get(level))
 }
 
 fn is_number(text: &str) -> bool {

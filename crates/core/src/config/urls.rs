@@ -6,6 +6,7 @@ use alloy::transports::http::reqwest::Url;
 use ditto_chain::RpcUrl;
 use serde_json::Value;
 
+use super::layers::value_at;
 use super::{Lint, Origin};
 
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
@@ -33,7 +34,7 @@ pub(super) fn lint(tree: &Value, origins: &BTreeMap<String, Origin>) -> Vec<Lint
             Some("ws") => "ws",
             _ => continue,
         };
-        let Some(value) = key.split('.').try_fold(tree, |value, level| value.get(level)) else { continue };
+        let Some(value) = value_at(tree, key) else { continue };
         // The configuration has loaded, so another kind of value belongs to a key that this program ignores.
         let Ok(urls) = ditto_chain::urls(value) else { continue };
         // An empty variable stands for an empty list.

@@ -12,6 +12,7 @@ use ditto_runtime::owner;
 use rustix::fs::{statfs, statvfs};
 
 use crate::doctor::finding::Findings;
+use crate::telemetry::disk::LITTLE;
 
 const SECTION: &str = "disk";
 /// Below this, space should be freed soon.
@@ -118,7 +119,7 @@ fn check_file_system(findings: &mut Findings, directory: &Path) {
         Ok(found) => {
             let free = found.f_bavail.saturating_mul(found.f_frsize);
             let detail = format!("{} MiB are free", free >> 20);
-            if free < crate::telemetry::free_space::LITTLE {
+            if free < LITTLE {
                 findings.fail(
                     SECTION,
                     "room",

@@ -20,6 +20,7 @@ pub async fn examine(findings: &mut Findings, network: &NetworkConfig, chains: &
     for (id, head) in heads {
         let blocks = SAMPLE_BLOCKS.min(head.number);
         let Some(chain) = chains.get(id) else { continue };
+        // `chain::examine` reports the endpoints that are invalid or do not answer.
         let Ok(rpc) = Rpc::new(*id, chain) else { continue };
         let Ok(earlier) = rpc.header((head.number - blocks).into()).await else { continue };
         let block_ms = (blocks >= MIN_BLOCKS)

@@ -4,9 +4,9 @@ use ditto_runtime::{Condition, Wait};
 use serde::Deserialize;
 
 use super::finding::Findings;
+use super::ports::SECTION;
 use crate::telemetry::status::Status;
 
-const SECTION: &str = "ports";
 /// A start takes seconds unless it waits for something, and then another check fails.
 const START_SECONDS: u64 = 60;
 /// The beginning of the reason why an operator that waits for governance has no peers.

@@ -7,7 +7,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use alloy::hex;
-use clap::{Args, Subcommand, ValueEnum};
+use clap::{Args, Subcommand};
 use zeroize::Zeroizing;
 
 use super::{
@@ -43,7 +43,7 @@ pub struct GenerateOptions {
     file: PathBuf,
     /// Curve of the key
     #[arg(long, value_enum)]
-    kind: Kind,
+    kind: KeyKind,
     #[command(flatten)]
     password: PasswordFlags,
     #[command(flatten)]
@@ -56,7 +56,7 @@ pub struct ImportOptions {
     file: PathBuf,
     /// Curve of the key
     #[arg(long, value_enum)]
-    kind: Kind,
+    kind: KeyKind,
     /// File with the key: 64 hexadecimal digits, mode 600. Default: ask for the key
     #[arg(long, value_name = "FILE")]
     from: Option<PathBuf>,
@@ -91,15 +91,6 @@ pub struct PasswordOptions {
     new_password_file: Option<PathBuf>,
     #[command(flatten)]
     cost: CostFlag,
-}
-
-/// The curve of a key.
-#[derive(Clone, Copy, Debug, ValueEnum)]
-pub enum Kind {
-    /// secp256k1: controller, signer, submitter
-    Ecdsa,
-    /// BLS12-381: consensus
-    Bls,
 }
 
 #[derive(Args)]
@@ -153,15 +144,6 @@ pub enum CommandError {
     File(#[from] FileError),
 }
 
-impl From<Kind> for KeyKind {
-    fn from(kind: Kind) -> Self {
-        match kind {
-            Kind::Ecdsa => Self::Ecdsa,
-            Kind::Bls => Self::Bls,
-        }
-    }
-}
-
 impl PasswordFlags {
     /// Where to look for the password.
     #[must_use]
@@ -186,8 +168,8 @@ pub fn act(command: &KeystoreCommand) -> Result<(), CommandError> {
     match command {
         KeystoreCommand::Generate(options) => {
             require_absent(&options.file)?;
-            let secret = generate(options.kind.into()).map_err(CommandError::Random)?;
-            write_keystore(&options.file, options.kind.into(), &secret, &options.password, &options.cost)
+            let secret = generate(options.kind).map_err(CommandError::Random)?;
+            write_keystore(&options.file, options.kind, &secret, &options.password, &options.cost)
         }
         KeystoreCommand::Import(options) => import(options),
         KeystoreCommand::Export(options) => export(options),
@@ -223,7 +205,7 @@ fn write_keystore(
 
 fn import(options: &ImportOptions) -> Result<(), CommandError> {
     require_absent(&options.file)?;
-    let kind = options.kind.into();
+    let kind = options.kind;
     let source = |from| SecretSource { password_file: options.from_password_file.clone(), ..SecretSource::file(from) };
     let secret = match &options.from {
         Some(from) => source(from).load_key("--from", kind)?,

@@ -40,12 +40,13 @@ use crate::secret::Secret;
 /// A keystore has a few hundred bytes of JSON, so a much longer file is something else.
 pub const MAX_BYTES: usize = 16 * 1024;
 
-/// The curve of a key, which determines the format of its keystore.
+/// The curve of a key, which determines the format of its keystore: Web3 Secret Storage for ECDSA, EIP-2335 for BLS.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(not(target_family = "wasm"), derive(clap::ValueEnum))]
 pub enum KeyKind {
-    /// secp256k1, in Web3 Secret Storage.
+    /// secp256k1: controller, signer, submitter
     Ecdsa,
-    /// BLS12-381, in EIP-2335.
+    /// BLS12-381: consensus
     Bls,
 }
 

@@ -109,7 +109,7 @@ pub enum SecretError {
     /// Not UTF-8.
     #[error("`{field}`: {place} does not hold text")]
     NotText { field: String, place: String },
-    /// The keystore cannot be opened.
+    /// The keystore cannot be opened, or the key is invalid for its curve.
     #[error("`{field}`: {place}: {cause}")]
     Keystore {
         field: String,
@@ -135,14 +135,6 @@ pub enum SecretError {
         found: KeyKind,
         /// The curve that is needed.
         expected: KeyKind,
-    },
-    /// The key is invalid for its curve.
-    #[error("`{field}`: {place}: {cause}")]
-    Curve {
-        field: String,
-        place: String,
-        #[source]
-        cause: KeystoreError,
     },
     /// Neither a keystore nor 32 bytes in hexadecimal.
     #[error(
@@ -208,7 +200,7 @@ impl SecretSource {
         }
         match public_of(expected, &secret) {
             Ok(_) => Ok(secret),
-            Err(cause) => Err(SecretError::Curve { field: field(), place: origin, cause }),
+            Err(cause) => Err(SecretError::Keystore { field: field(), place: origin, cause }),
         }
     }
 

@@ -16,6 +16,7 @@ pub(super) async fn save(path: PathBuf, content: &impl Serialize) {
     };
     // A simulation has one thread.
     if ditto_runtime::threads::enabled() {
+        // The panic hook has reported a panic, and the next start can do without the file.
         drop(tokio::task::spawn_blocking(write).await);
     } else {
         write();

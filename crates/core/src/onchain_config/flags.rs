@@ -176,14 +176,14 @@ impl ContractFlags {
         }
         let state_dir = layers.get("state_dir").and_then(Value::as_str).map_or(default_state_dir, Path::new);
         if self.is_offline {
-            if let Ok(stored) = named.stored(Some(state_dir)) {
+            if let Ok(stored) = named.stored(state_dir) {
                 return Ok(Some(stored));
             }
             self.has_placeholders.store(true, Ordering::Relaxed);
             named.add_placeholders(layers)?;
             return Ok(None);
         }
-        let read = named.read(self.depth(), Some(state_dir))?;
+        let read = named.read(self.depth(), state_dir)?;
         // A reload that names another network is refused, so the first one stays.
         self.announcement.get_or_init(|| read.clone());
         Ok(Some(read))

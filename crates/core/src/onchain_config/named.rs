@@ -61,7 +61,7 @@ impl NamedNetwork {
 
     /// The settings from the first endpoint that has them. Failing that, those of the node's last start, unless every
     /// endpoint contradicts the file.
-    pub(super) fn read(&self, depth: Depth, state_dir: Option<&Path>) -> Result<Announcement, ConfigError> {
+    pub(super) fn read(&self, depth: Depth, state_dir: &Path) -> Result<Announcement, ConfigError> {
         let ask = || {
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
             let runtime = runtime.map_err(|error| vec![EndpointFailure::Endpoint(error.to_string())])?;
@@ -89,19 +89,15 @@ impl NamedNetwork {
     }
 
     /// The settings of the node's last start.
-    pub(super) fn stored(&self, state_dir: Option<&Path>) -> Result<Announcement, snapshot::Unusable> {
-        snapshot::load(state_dir.ok_or(snapshot::Unusable::Absent)?, self.chain, self.contract)
+    pub(super) fn stored(&self, state_dir: &Path) -> Result<Announcement, snapshot::Unusable> {
+        snapshot::load(state_dir, self.chain, self.contract)
     }
 
-    async fn ask_endpoints(
-        &self,
-        depth: Depth,
-        state_dir: Option<&Path>,
-    ) -> Result<Announcement, Vec<EndpointFailure>> {
+    async fn ask_endpoints(&self, depth: Depth, state_dir: &Path) -> Result<Announcement, Vec<EndpointFailure>> {
         let mut causes = Vec::new();
         let mut without_history = None;
         for node in &self.endpoints {
-            match Announcement::latest(node, self.contract, depth, state_dir).await {
+            match Announcement::latest(node, self.contract, depth, Some(state_dir)).await {
                 Ok(Announcement { chain, .. }) | Err(AnnouncementError::Contract { chain, .. })
                     if chain != self.chain =>
                 {

@@ -15,7 +15,7 @@ pub mod catalog;
 mod config;
 pub mod disk;
 mod error;
-pub(crate) mod free_space;
+mod free_space;
 mod http;
 pub mod kernel_clock;
 pub mod log;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -39,14 +39,9 @@ impl Unapplied {
 
 /// Reports to `check` whether the configuration in the file is the one in force.
 pub fn report_to(check: Check) {
-    let mut unapplied = unapplied();
+    let mut unapplied = UNAPPLIED.lock();
     unapplied.check = Some(check);
     unapplied.report();
-}
-
-fn unapplied() -> MutexGuard<'static, Unapplied> {
-    // Each update is a single assignment, so a panic elsewhere leaves no partial state.
-    UNAPPLIED.lock()
 }
 
 /// The configuration in force, for comparison with a new one.
@@ -106,7 +101,7 @@ impl InForce {
             parts.push(format!("the next start would fail: {}", missing.join("; ")));
         }
         let message = if parts.is_empty() { None } else { Some(parts.join(". ")) };
-        let mut unapplied = unapplied();
+        let mut unapplied = UNAPPLIED.lock();
         // In one line: messages about a file have several.
         unapplied.message = message.map(|message| {
             exposed::without_keys(&message.split_whitespace().collect::<Vec<_>>().join(" ")).into_owned()

@@ -3,15 +3,17 @@
 use std::collections::BTreeMap;
 use std::time::Instant;
 
-use anstyle::{AnsiColor, Style};
+use anstyle::Style;
 use ditto_system::Untrusted;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 use textwrap::core::display_width as columns;
 
+use crate::telemetry::STARTING;
 use crate::telemetry::status::{
     ChainStatus, CheckStatus, Done, ExecutorStatus, IncomeStatus, StageStatus, StakeStatus, Status, WorkflowsStatus,
 };
+use crate::terminal::{BAD, BOLD, DIM, GOOD, WARNING};
 
 /// Width of a frame when the output is not a terminal.
 pub const WIDTH: usize = 100;
@@ -45,12 +47,6 @@ const LEADING_COLUMNS: [&str; 14] = [
     "expired",
 ];
 
-const BOLD: Style = Style::new().bold();
-const DIM: Style = Style::new().dimmed();
-const GOOD: Style = AnsiColor::Green.on_default().bold();
-const WARNING: Style = AnsiColor::Yellow.on_default().bold();
-const BAD: Style = AnsiColor::Red.on_default().bold();
-
 /// A status, and when it was received.
 #[derive(Clone, Debug)]
 pub struct Sample {
@@ -77,7 +73,7 @@ pub fn frame(now: &Sample, before: Option<&Sample>, trouble: &str, width: usize)
     lines.extend(node_state(status));
     for (what, checks) in [("not ready", &status.checks), ("not standing by", &status.standby)] {
         // These checks wait for others, which have the reason.
-        let is_starting = |check: &CheckStatus| check.reason.as_deref() == Some("starting");
+        let is_starting = |check: &CheckStatus| check.reason.as_deref() == Some(STARTING);
         let starting: Vec<String> = checks
             .iter()
             .filter(|(_, check)| is_starting(check))
