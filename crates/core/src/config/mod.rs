@@ -1,6 +1,6 @@
 //! Configuration: a TOML file, overridden by the environment, overridden by flags.
 //!
-//! [`load`] merges the sources into one tree, remembers where each value came from, and then reads the tree into
+//! [`Layers`] merges the sources into one tree, remembers where each value came from, and then reads the tree into
 //! the binary's own structs. So every error can name the key, its source, and the expected value:
 //!
 //! - an unknown key is an error that names the nearest known one. Config structs are `deny_unknown_fields`;
@@ -34,10 +34,6 @@ mod tests;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) mod urls;
 
-use std::path::Path;
-
-use serde::de::DeserializeOwned;
-
 pub use announced::{Difference, rules};
 pub use changes::changes;
 pub(crate) use distance::nearest;
@@ -52,22 +48,3 @@ pub use redact::redacted;
 
 /// Environment variables that have the configuration's prefix, but stand for flags of `ditto-operator`.
 pub const OPERATOR_FLAG_VARIABLES: [&str; 3] = ["DITTO_CONFIG", "DITTO_NODE_URL", "DITTO_CONTRACT_ADDR"];
-
-/// Loads a configuration: `file`, if given, overridden by the variables that begin with `env_prefix`, overridden by
-/// `overrides` (dotted key and value, from flags).
-///
-/// # Errors
-/// Names the key, its source and the fix.
-pub fn load<T: DeserializeOwned>(
-    file: Option<&Path>,
-    env_prefix: &str,
-    overrides: &[(String, String)],
-) -> Result<T, ConfigError> {
-    let mut layers = Layers::new();
-    if let Some(file) = file {
-        layers.file(file)?;
-    }
-    layers.overrides(overrides)?;
-    layers.environment(env_prefix, std::env::vars_os())?;
-    layers.load().map(|loaded| loaded.value)
-}

@@ -182,7 +182,7 @@ fn a_value_below_a_value_names_both_sources() {
 
 #[test]
 fn a_missing_file_is_named() {
-    let error = load::<Config>(Some(Path::new("/nonexistent/operator.toml")), "DITTO_", &[]).unwrap_err();
+    let error = Layers::new().file(Path::new("/nonexistent/operator.toml")).map(drop).unwrap_err();
     assert!(error.to_string().contains("/nonexistent/operator.toml"), "{error}");
 }
 
