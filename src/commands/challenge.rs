@@ -7,7 +7,7 @@ use alloy::primitives::Address;
 use anstream::println;
 use anyhow::{Context, anyhow, bail, ensure};
 use clap::Args;
-use ditto_chain::{ContractsConfig, Request, Rpc};
+use ditto_chain::{Request, Rpc};
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_settlement::evidence::{Kind, Record, RecordFile, export, paths_in, record_paths};
 use ditto_settlement::{Answer, Challenger, Reason, SlasherClient};
@@ -15,6 +15,7 @@ use ditto_stake::bindings::challenges::ChallengeManager::{ChallengeManagerErrors
 use ditto_stake::convictions::ProofStatus;
 use serde_json::{Value, json};
 
+use super::connect_target;
 use crate::config::OperatorConfig;
 use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out, refused};
 use ditto_core::terminal::{BOLD, DIM};
@@ -131,14 +132,6 @@ async fn submit(flags: &SendFlags, view: &ContractView, config: &OperatorConfig,
     carry_out(flags, view, &Caller { address: key.address(), key: Some(key), role: "signer" }, call).await
 }
 
-async fn target_chain(config: &OperatorConfig) -> anyhow::Result<(Arc<Rpc>, ContractsConfig)> {
-    let target = config.network.target_chain;
-    let contracts = config.contracts().context("the target chain names no contracts")?;
-    let rpc = Arc::new(Rpc::new(target, config.chains.get(&target).context("the target chain has no table")?)?);
-    rpc.check_chain_ids().await?;
-    Ok((rpc, contracts))
-}
-
 /// Shows or sends a record's proof to L1.
 async fn slash(file: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyhow::Result<()> {
     let file = RecordFile::read(file);
@@ -153,7 +146,7 @@ async fn slash(file: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyho
     let stake = config.stake.as_ref().context("`--l1` needs an endpoint of L1: add `--set stake.rpc=URL`")?;
     let l1 = Arc::new(Rpc::new(stake.chain, &stake.l1(&config.chains).context("`stake.rpc` is missing")?)?);
     l1.check_chain_ids().await?;
-    let (target, contracts) = target_chain(config).await?;
+    let (target, contracts) = connect_target(config).await?;
     let proof =
         SlasherClient { l1: l1.clone(), governance: stake.governance }.simulate(record, &target, contracts).await?;
     let proof = proof.with_context(|| format!("{} does not prove double signing in this network", file.name))?;
@@ -178,7 +171,7 @@ async fn slash(file: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyho
 
 impl ChallengeClient {
     async fn find(config: &OperatorConfig) -> anyhow::Result<Self> {
-        let (rpc, contracts) = target_chain(config).await?;
+        let (rpc, contracts) = connect_target(config).await?;
         let obls_view = ContractView::obls(rpc.clone(), contracts.obls).await?;
         let found = Challenger::find(rpc.clone(), contracts, obls_view.block()).await?;
         let challenger = found.context("this network convicts nobody: its power source names no ChallengeManager")?;
@@ -238,6 +231,7 @@ impl ChallengeClient {
         let file = RecordFile::read(path);
         let (state, why) = self.state(&file).await.unwrap_or_else(|error| ("unknown", format!("{error:#}")));
         let operator = match &file.record {
+            // `why` reports a record that cannot be checked against its set.
             Ok(record) => Some(self.accused(record).await.unwrap_or(record.operator)),
             Err(_) => None,
         };

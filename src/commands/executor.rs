@@ -29,6 +29,7 @@ use crate::observe::checks::neighbour::{self, Neighbour};
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// Interval between two checks of the chain's head.
 const CHECK_INTERVAL: Duration = Duration::from_secs(2);
+const NO_BLOCK: &str = "the node reports no block";
 
 /// Why there is no connection to an entry point.
 #[derive(Debug, thiserror::Error)]
@@ -79,21 +80,23 @@ impl ExecutorTarget {
     pub async fn follow(&self, signer: Address) -> anyhow::Result<(Node, Heads, DropGuard)> {
         let rpc = Arc::new(Rpc::new(self.chain, &self.endpoints)?);
         let node = self.connect(rpc.clone(), signer).await?;
-        let stop = CancellationToken::new();
-        let mut heads = Heads::follow(rpc, Duration::from_millis(self.endpoints.poll_ms), stop.clone());
-        first_head(&mut heads).await?;
-        Ok((node, heads, stop.drop_guard()))
+        let (heads, following) = follow_heads(rpc, &self.endpoints).await?;
+        Ok((node, heads, following))
     }
 }
 
-/// Waits for the chain's latest block.
-///
-/// # Errors
-/// When no block arrives in time.
-pub async fn first_head(heads: &mut Heads) -> anyhow::Result<Head> {
+/// Follows a chain until the guard is dropped, and waits for its first block.
+pub(super) async fn follow_heads(rpc: Arc<Rpc>, endpoints: &ChainConfig) -> anyhow::Result<(Heads, DropGuard)> {
+    let stop = CancellationToken::new();
+    let mut heads = Heads::follow(rpc, Duration::from_millis(endpoints.poll_ms), stop.clone());
+    let following = stop.drop_guard();
     let first = async { while heads.latest().is_none() && heads.changed().await {} };
-    tokio::time::timeout(TIMEOUT, first).await.context("the node reports no block")?;
-    heads.latest().context("the node reports no block")
+    tokio::time::timeout(TIMEOUT, first).await.context(NO_BLOCK)?;
+    Ok((heads, following))
+}
+
+pub(super) fn latest_head(heads: &Heads) -> anyhow::Result<Head> {
+    heads.latest().context(NO_BLOCK)
 }
 
 /// The parts of the configuration that an executor has. Other keys belong to the consensus, and are ignored.
@@ -113,14 +116,6 @@ pub struct Settings {
 /// Names the variable or flag that is wrong.
 pub fn settings(overrides: &[(String, String)]) -> anyhow::Result<Settings> {
     Ok(own_layers(Role::Operator, None, overrides)?.load_node::<Settings>()?.into_value())
-}
-
-/// The source of the delegated signer's key, from flags and variables.
-///
-/// # Errors
-/// Names the variable or flag that is wrong.
-pub fn keys(overrides: &[(String, String)]) -> anyhow::Result<KeysConfig> {
-    Ok(settings(overrides)?.keys)
 }
 
 /// A secret that all processes with this signer share. A remote signer yields one only if it answers, and signs

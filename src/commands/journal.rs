@@ -9,7 +9,7 @@ use clap::Subcommand;
 use ditto_core::exposed::shown;
 use ditto_core::keystore::write_new_when;
 use ditto_core::text;
-use ditto_protocol::clock::{Slot, SlotClock, SystemClock};
+use ditto_protocol::clock::{Clock, Slot, SystemClock};
 use ditto_runtime::store::StoreIdentity;
 
 use super::leaving::other_chains;
@@ -68,8 +68,8 @@ fn identity(config: &OperatorConfig) -> anyhow::Result<StoreIdentity> {
     Ok(Journal::identity(&config.network.name, config.network.target_chain, &key))
 }
 
-fn current_slot(config: &OperatorConfig) -> Slot {
-    SlotClock::new(config.network.schedule(), std::sync::Arc::new(SystemClock)).current().unwrap_or_default()
+pub(super) fn current_slot(config: &OperatorConfig) -> Slot {
+    config.network.schedule().slot_at_ms(SystemClock.now_ms()).unwrap_or_default()
 }
 
 /// Writes the journal to a file or standard output. The journal retires only after the export is on disk, or can be

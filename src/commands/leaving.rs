@@ -3,19 +3,17 @@
 //! Sets are frozen. Its votes count until a set without it takes over, and are accepted for the grace time after that.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use alloy::primitives::Address;
-use anyhow::Context;
 use chrono::DateTime;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::{Head, Heads, Rpc, RpcError, SetError, SetReader, TakesOver};
+use ditto_chain::{ContractsConfig, Head, Rpc, RpcError, SetError, SetReader, TakesOver};
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::operators::Member;
-use tokio_util::sync::CancellationToken;
 
-use super::executor::first_head;
+use super::executor::{follow_heads, latest_head};
 use crate::config::OperatorConfig;
+use crate::membership::target_chain;
 
 /// Reminds an operator who moves or leaves that a command acts on one instance.
 pub(crate) fn other_chains(config: &OperatorConfig) -> String {
@@ -79,12 +77,20 @@ impl std::fmt::Display for Leaving {
     }
 }
 
+/// An operator's power in an operator set.
+#[derive(Clone, Copy, Debug)]
+pub struct SetPower {
+    pub id: u32,
+    pub total: u128,
+    pub own: u128,
+}
+
 /// The remaining membership of a deregistered operator.
 #[derive(Clone, Debug)]
 pub struct Former {
     pub controller: Address,
-    /// The id of the set in force, its total power, and this operator's power in it.
-    pub set: (u32, u128, u128),
+    /// Its power in the set in force.
+    pub set: SetPower,
     pub leaving: Leaving,
 }
 
@@ -94,14 +100,10 @@ impl Former {
     /// # Errors
     /// When the node does not answer.
     pub async fn find(config: &OperatorConfig, is_own: impl Fn(&Member) -> bool) -> anyhow::Result<Option<Self>> {
-        let target = config.network.target_chain;
-        let obls = config.contracts().context("the target chain names no contracts")?.obls;
-        let chain = config.chains.get(&target).context("the target chain has no table")?;
-        let rpc = Arc::new(Rpc::new(target, chain)?);
-        let stop = CancellationToken::new();
-        let _stop_on_drop = stop.clone().drop_guard();
-        let mut heads = Heads::follow(rpc.clone(), Duration::from_millis(chain.poll_ms), stop);
-        let head = first_head(&mut heads).await?;
+        let (rpc, ContractsConfig { obls, .. }) = target_chain(config)?;
+        let rpc = Arc::new(rpc);
+        let (heads, _following) = follow_heads(rpc.clone(), &config.chains[&config.network.target_chain]).await?;
+        let head = latest_head(&heads)?;
         let sets = SetReader::new(rpc.clone(), obls, config.network.settling());
         let view = OblsView { rpc: &rpc, obls, sets: &sets, head: &head };
         let set = match sets.current(&head).await {
@@ -120,7 +122,7 @@ impl Former {
                 None => return Ok(None),
             },
         };
-        Ok(Some(Self { controller, set: (set.id, set.total_power, power), leaving }))
+        Ok(Some(Self { controller, set: SetPower { id: set.id, total: set.total_power, own: power }, leaving }))
     }
 }
 

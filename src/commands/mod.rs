@@ -19,4 +19,17 @@ mod verify;
 mod verify_position;
 pub mod worker;
 
+use std::sync::Arc;
+
+use ditto_chain::{ContractsConfig, Rpc};
+
 pub use self::verify::{VerifyOptions, verify};
+use crate::config::OperatorConfig;
+use crate::membership::target_chain;
+
+/// As [`target_chain`], but refuses endpoints of another chain.
+async fn connect_target(config: &OperatorConfig) -> anyhow::Result<(Arc<Rpc>, ContractsConfig)> {
+    let (rpc, contracts) = target_chain(config)?;
+    rpc.check_chain_ids().await?;
+    Ok((Arc::new(rpc), contracts))
+}

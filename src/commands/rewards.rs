@@ -18,6 +18,7 @@ use ditto_stake::bindings::treasury::Rewards::{claimCall, freeCall, settledOfCal
 use ditto_stake::rewards::{Earned, Epochs, RewardsReader, RewardsState, Tree};
 use serde_json::{Value, json};
 
+use super::connect_target;
 use crate::config::OperatorConfig;
 use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out_claim};
 use ditto_core::terminal::{BOLD, DIM};
@@ -71,7 +72,7 @@ struct Account {
 /// When something is missing, or the chain would refuse the transaction.
 pub fn act(options: &RewardsOptions, config: &OperatorConfig) -> anyhow::Result<()> {
     block_on(async {
-        let account = Account::read(options, config).await?;
+        let account = Account::read(config, options.account, options.rewards).await?;
         match &options.what {
             None => account.show(options.json),
             Some(RewardsCommand::Claim { flags, accept_loss }) => account.claim(flags, *accept_loss, config).await,
@@ -84,23 +85,19 @@ pub fn act(options: &RewardsOptions, config: &OperatorConfig) -> anyhow::Result<
 /// # Errors
 /// When the network pays nobody, or the node does not answer.
 pub async fn sums(config: &OperatorConfig, account: Address) -> anyhow::Result<[U256; 2]> {
-    let options = RewardsOptions { account: Some(account), rewards: None, json: false, what: None };
-    let account = Account::read(&options, config).await?;
+    let account = Account::read(config, Some(account), None).await?;
     Ok([U256::from(account.earned.total()), account.claimable()])
 }
 
 impl Account {
-    async fn read(options: &RewardsOptions, config: &OperatorConfig) -> anyhow::Result<Self> {
-        let target = config.network.target_chain;
-        let contracts = config.contracts().context("the target chain names no contracts")?;
-        let rpc = Arc::new(Rpc::new(target, config.chains.get(&target).context("the target chain has no table")?)?);
-        rpc.check_chain_ids().await?;
+    async fn read(config: &OperatorConfig, account: Option<Address>, rewards: Option<Address>) -> anyhow::Result<Self> {
+        let (rpc, contracts) = connect_target(config).await?;
         let obls = ContractView::obls(rpc.clone(), contracts.obls).await?;
-        let rewards = match options.rewards {
+        let rewards = match rewards {
             Some(rewards) => rewards,
-            None => find_rewards(&obls, &rpc).await?,
+            None => find_rewards(&obls).await?,
         };
-        let address = match options.account {
+        let address = match account {
             Some(account) => account,
             None => {
                 let signer =
@@ -219,8 +216,9 @@ impl Account {
 }
 
 /// The `Rewards` contract that the network's `InternalTaskHandler` names.
-async fn find_rewards(obls: &ContractView, rpc: &Arc<Rpc>) -> anyhow::Result<Address> {
-    let handler = ContractView::latest(rpc.clone(), obls.ask(&powerSourceCall {}).await?, "the power source").await?;
+async fn find_rewards(obls: &ContractView) -> anyhow::Result<Address> {
+    let handler =
+        ContractView::latest(obls.rpc.clone(), obls.ask(&powerSourceCall {}).await?, "the power source").await?;
     let unknown =
         "this network does not say where it pays operators; if you know the contract, pass `--rewards ADDRESS`";
     // The power source may be governance's key, which has no such function.

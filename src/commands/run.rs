@@ -84,10 +84,7 @@ pub(super) fn run(
         }
         // After a fault, the service manager restarts the process, so it stays active.
         let should_leave = fault.is_none() && !node.has_twin();
-        let mut presence = node.presence();
-        if !should_leave {
-            presence = None;
-        }
+        let presence = node.presence().filter(|_| should_leave);
         let executor = node.executor();
         let leaving = async {
             if let Some(presence) = presence {

@@ -126,7 +126,7 @@ impl Source {
     /// When the given configuration cannot be read.
     pub fn executor(&self) -> anyhow::Result<Option<(ExecutorTarget, KeysConfig)>> {
         if let Some(target) = self.entry_point()? {
-            return Ok(Some((target, executor::keys(&self.overrides)?)));
+            return Ok(Some((target, executor::settings(&self.overrides)?.keys)));
         }
         let config = self.load()?;
         Ok(ExecutorTarget::of(&config).map(|target| (target, config.keys)))

@@ -2,11 +2,11 @@
 
 use anyhow::Context;
 use clap::Args;
-use ditto_chain::Rpc;
 use ditto_protocol::clock::{Clock, Slot, SystemClock};
 use ditto_protocol::network::NetworkConfig;
 
 use crate::config::OperatorConfig;
+use crate::membership::target_chain;
 use crate::observe::history::{Event, Line, chain, is_ended, trace};
 use crate::slashing_protection::Journal;
 use ditto_core::terminal::with_causes;
@@ -95,9 +95,7 @@ pub fn act(options: &TraceOptions, config: &OperatorConfig) -> anyhow::Result<bo
 
 /// Searches the target chain for the occurrence with this history.
 async fn read_from_chain(config: &OperatorConfig, lines: &[Line]) -> anyhow::Result<Vec<Event>> {
-    let contracts = config.contracts().context("the target chain names no contracts")?;
-    let target = config.network.target_chain;
-    let rpc = Rpc::new(target, &config.chains[&target])?;
+    let (rpc, contracts) = target_chain(config)?;
     Ok(chain::ask(&contracts, &rpc, lines).await?)
 }
 

@@ -19,7 +19,7 @@ pub(super) struct Position {
 
 impl Position {
     pub(super) fn new(directory: Option<&Path>, chain: u64, center: Address) -> Self {
-        let directory = directory.map(Path::to_owned).or_else(default_directory);
+        let directory = directory.map(Path::to_owned).or_else(|| ditto_runtime::state_home("ditto-verifier"));
         if directory.is_none() {
             warn("without `--state-dir`, a restart begins at the latest block");
         }
@@ -47,10 +47,6 @@ impl Position {
             warn(&format!("a restart will not continue at block {next}: {}", with_causes(&error.into())));
         }
     }
-}
-
-fn default_directory() -> Option<PathBuf> {
-    ditto_runtime::state_home("ditto-verifier")
 }
 
 fn warn(message: &str) {

@@ -261,7 +261,8 @@ impl Holding {
     }
 }
 
-pub(super) fn target_chain(config: &OperatorConfig) -> anyhow::Result<(Rpc, ContractsConfig)> {
+/// A client of the target chain, and Ditto's contracts there.
+pub(crate) fn target_chain(config: &OperatorConfig) -> anyhow::Result<(Rpc, ContractsConfig)> {
     let target = config.network.target_chain;
     let (chain, contracts) =
         config.chains.get(&target).zip(config.contracts()).context("the target chain names no contracts")?;

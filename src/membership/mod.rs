@@ -13,8 +13,8 @@ use alloy::primitives::Address;
 pub use ditto_chain::registration;
 use ditto_protocol::bls::SecretKey;
 
-pub(crate) use self::l1::announced;
 pub use self::l1::{L1, Position};
+pub(crate) use self::l1::{announced, target_chain};
 pub(crate) use self::seat::{NoSeat, Seat};
 pub use self::steps::Step;
 

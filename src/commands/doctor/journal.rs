@@ -2,10 +2,9 @@
 
 use ditto_core::as_service;
 use ditto_core::doctor::{Findings, disk};
-use ditto_protocol::clock::{SlotClock, SystemClock};
 use ditto_runtime::store::StoreError;
-use std::sync::Arc;
 
+use crate::commands::journal::current_slot;
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;
 use crate::slashing_protection::{Journal, JournalError};
@@ -25,7 +24,7 @@ pub fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&K
     };
     let network = &config.network;
     let identity = Journal::identity(&network.name, network.target_chain, &keys.consensus.public());
-    let now = SlotClock::new(network.schedule(), Arc::new(SystemClock)).current().unwrap_or_default();
+    let now = current_slot(config);
     let opened = Journal::open(&config.state_dir, &identity, &config.journal, now);
     let error = match opened.and_then(|journal| journal.update_time(now, now)) {
         Ok(()) => {

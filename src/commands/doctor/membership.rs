@@ -143,6 +143,7 @@ async fn check_member(
 /// Explains why the operator is not in the set in force. Returns whether `keys.signer` is not the registered key.
 async fn check_non_member(findings: &mut Findings, view: &OblsView<'_>, keys: &Keys, current: u32) -> bool {
     let OblsView { rpc, obls, sets, head, .. } = *view;
+    // A newer set only refines the advice, so a failed read skips it.
     let newest = rpc.call(obls, &OBLS::currentSetIdCall {}, head.hash).await.unwrap_or(current);
     if newest > current
         && let Ok(set) = sets.set(newest, head.hash).await

@@ -29,6 +29,7 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig, head: u64
         single.limits.retries = 0;
         let rpc = Arc::new(Rpc::new(id, &single)?);
         let anchor = rpc.log_anchor(head).await?;
+        // If the search fails, the probe begins at the configured block, and reports its own failure.
         let first = first_block(&rpc, &contracts, first, anchor).await.unwrap_or(first);
         anyhow::Ok((first, Registry::new(contracts.registry, first).probe(&Batcher::start(rpc, 1), anchor).await))
     });

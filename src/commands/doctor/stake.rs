@@ -18,7 +18,7 @@ use crate::commands::stake::next_step;
 use crate::config::{OperatorConfig, StakeConfig};
 use crate::duties::stake::own_key;
 use crate::keyring::Keys;
-use crate::membership::{L1, NoSeat, Position, announced};
+use crate::membership::{L1, NoSeat, Position, announced, target_chain};
 
 const SECTION: &str = "stake";
 
@@ -35,6 +35,7 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Opt
         if let Err(error) = add_barred(&mut l1, &rpc, stake.governance, own.into_iter().collect()).await {
             findings.skip(SECTION, "standing on L1", error.to_string());
         }
+        // The latest block only refines the advice, so the finalized one stands in if it cannot be read.
         let latest = async { read_registered(&rpc, stake.governance, L1Block::latest(&rpc).await?).await }.await;
         let next = step_to_join(config, own).await.unwrap_or_else(|error| {
             findings.skip(SECTION, "next step on L1", with_causes(&error));
@@ -92,10 +93,8 @@ async fn check_missing_table(findings: &mut Findings, config: &OperatorConfig) {
 }
 
 async fn read_deployer(config: &OperatorConfig, heads: &Heads) -> anyhow::Result<Deployer> {
-    let target = config.network.target_chain;
-    let rpc = Rpc::new(target, config.chains.get(&target).context("the target chain has no table")?)?;
-    let contracts = config.contracts().context("the target chain names no contracts")?;
-    let head = heads.get(&target).context("no node of that chain answers")?;
+    let (rpc, contracts) = target_chain(config)?;
+    let head = heads.get(&config.network.target_chain).context("no node of that chain answers")?;
     Ok(Deployer::read(&rpc, contracts.attestation_center, head.hash).await?)
 }
 
@@ -129,17 +128,12 @@ async fn check_l1(findings: &mut Findings, config: &OperatorConfig, stake: &Stak
             return None;
         }
     };
-    let found = rpc.chain_id().await;
-    let block = match found {
+    let state = match rpc.chain_id().await {
         Ok(found) if found != chain => {
             findings.fail(SECTION, what, format!("its node is on chain {found}"), fix);
             return None;
         }
-        Ok(_) => L1Block::finalized(&rpc).await,
-        Err(error) => Err(error),
-    };
-    let state = match block {
-        Ok(block) => read_registered(&rpc, governance, block).await,
+        Ok(_) => async { read_registered(&rpc, governance, L1Block::finalized(&rpc).await?).await }.await,
         Err(error) => Err(error),
     };
     match state {

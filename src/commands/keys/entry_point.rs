@@ -10,7 +10,7 @@ use ditto_tx::Signer;
 use serde_json::json;
 
 use super::register::{ControllerOptions, SetSignerOptions, load};
-use crate::commands::executor::{ExecutorTarget, keys};
+use crate::commands::executor::{ExecutorTarget, settings};
 use crate::membership::executor::{self, Registration};
 use crate::membership::safe_message::Message;
 use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out};
@@ -102,7 +102,7 @@ pub fn set_active(
     overrides: &[(String, String)],
     flags: &SendFlags,
 ) -> anyhow::Result<()> {
-    let key = keys(overrides)?.open_signer()?;
+    let key = settings(overrides)?.keys.open_signer()?;
     let signer = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
     block_on(async {
         let contract_view = view(target).await?;

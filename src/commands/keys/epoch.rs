@@ -2,7 +2,6 @@
 //! is for an entry point without a running executor.
 
 use anstream::{eprintln, println};
-use anyhow::Context;
 use ditto_chain::Heads;
 use ditto_executor::epochs::{self, Progress, Step};
 use ditto_executor::node::Node;
@@ -11,7 +10,7 @@ use ditto_tx::Signer;
 use serde_json::json;
 
 use super::entry_point::view;
-use crate::commands::executor::ExecutorTarget;
+use crate::commands::executor::{ExecutorTarget, latest_head};
 use crate::transactions::{Call, Caller, SendFlags, already, block_on, carry_out};
 use ditto_core::terminal::{DIM, GOOD};
 
@@ -66,8 +65,7 @@ pub fn arrange(target: &ExecutorTarget, key: Signer, flags: &SendFlags) -> anyho
 }
 
 async fn read(node: &Node, heads: &Heads) -> anyhow::Result<Situation> {
-    let head = heads.latest().context("the node reports no block")?;
-    Ok(Situation::read(node, head).await?)
+    Ok(Situation::read(node, latest_head(heads)?).await?)
 }
 
 async fn send(

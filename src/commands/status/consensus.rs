@@ -1,19 +1,14 @@
 //! An operator's part in the consensus network.
 
-use std::sync::Arc;
-use std::time::Duration;
-
 use alloy::primitives::{Address, U256};
 use anstream::println;
-use anyhow::Context;
-use ditto_chain::{Heads, LATEST, Rpc, SetError, SetReader};
+use ditto_chain::{LATEST, SetError, SetReader};
 use serde_json::{Value, json};
-use tokio_util::sync::CancellationToken;
 
 use super::{ether, flag_row, row};
 use crate::commands::doctor::membership::signer_of;
-use crate::commands::executor::first_head;
-use crate::commands::leaving::Former;
+use crate::commands::executor::{follow_heads, latest_head};
+use crate::commands::leaving::{Former, SetPower};
 use crate::commands::rewards;
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;
@@ -44,20 +39,7 @@ struct Registered {
     earned: Result<[U256; 2], String>,
 }
 
-/// An operator's power in an operator set.
-#[derive(Clone, Copy)]
-struct SetPower {
-    id: u32,
-    total: u128,
-    own: u128,
-}
-
 impl SetPower {
-    fn from_former(former: &Former) -> Self {
-        let (id, total, own) = former.set;
-        Self { id, total, own }
-    }
-
     fn add_to(self, report: &mut Value) {
         report["operator_set"] = json!(self.id);
         report["power"] = json!(self.own.to_string());
@@ -83,8 +65,7 @@ impl ConsensusStatus {
     pub async fn read(config: &OperatorConfig, signer: Address, is_own: bool) -> anyhow::Result<Self> {
         let view = ContractView::connect(config).await?;
         let target = config.network.target_chain;
-        let chain = config.chains.get(&target).context("the target chain has no table")?;
-        let rpc = Arc::new(Rpc::new(target, chain)?);
+        let rpc = &view.rpc;
         let balance = rpc.balance(signer, LATEST).await?;
         let controller = view.controller_of(signer).await?;
         let mut former = None;
@@ -95,19 +76,16 @@ impl ConsensusStatus {
                 // Opening a keystore takes about a second, so it is done only when needed.
                 if is_own && let Ok(key) = Keys::consensus(config) {
                     // This only refines the advice for an unregistered signer, so a failed read is ignored.
-                    registered_signer =
-                        signer_of(&rpc, view.address, view.block(), &key.public()).await.unwrap_or(None);
+                    registered_signer = signer_of(rpc, view.address, view.block(), &key.public()).await.unwrap_or(None);
                 }
                 // A registered operator has not left: this signer only belongs to the previous set.
-                former = former.filter(|former| registered_signer.is_none() || SetPower::from_former(former).own > 0);
+                former = former.filter(|former| registered_signer.is_none() || former.set.own > 0);
                 None
             }
             Some(found) => {
-                let stop = CancellationToken::new();
-                let _stop_on_drop = stop.clone().drop_guard();
-                let mut heads = Heads::follow(rpc.clone(), Duration::from_millis(chain.poll_ms), stop);
-                let head = first_head(&mut heads).await?;
-                let sets = SetReader::new(rpc, view.address, config.network.settling());
+                let (heads, _following) = follow_heads(rpc.clone(), &config.chains[&target]).await?;
+                let head = latest_head(&heads)?;
+                let sets = SetReader::new(rpc.clone(), view.address, config.network.settling());
                 let set = sets.current(&head).await.map(|set| {
                     let own = set.members.iter().find(|member| member.controller == controller);
                     SetPower { id: set.id, total: set.total_power, own: own.map_or(0, |member| member.power) }
@@ -131,7 +109,7 @@ impl ConsensusStatus {
     pub fn has_power(&self) -> bool {
         match &self.operator {
             Some(registered) => registered.set.as_ref().is_ok_and(|set| set.own > 0),
-            None => self.former.as_ref().is_some_and(|former| SetPower::from_former(former).own > 0),
+            None => self.former.as_ref().is_some_and(|former| former.set.own > 0),
         }
     }
 
@@ -150,7 +128,7 @@ impl ConsensusStatus {
         }
         if let Some(former) = &self.former {
             report["controller"] = json!(former.controller);
-            SetPower::from_former(former).add_to(&mut report);
+            former.set.add_to(&mut report);
             report["leaving"] = json!(former.leaving.to_string());
         }
         if let Some(Registered { controller, active, jailed, set, earned }) = &self.operator {
@@ -170,10 +148,9 @@ impl ConsensusStatus {
 
     pub fn print(&self) {
         println!("{BOLD}Consensus{BOLD:#}  {DIM}network {}, chain {}{DIM:#}\n", self.network, self.chain);
-        if let Some(former @ Former { controller, leaving, .. }) = &self.former {
+        if let Some(Former { controller, set, leaving }) = &self.former {
             row("deregistered", &controller.to_string(), "the controller");
             row("signer", &self.signer.to_string(), "");
-            let set = SetPower::from_former(former);
             if set.own > 0 {
                 set.print();
             }

@@ -16,13 +16,12 @@ use ditto_core::doctor::ports;
 use ditto_core::exact_ether;
 use ditto_core::telemetry::STARTING;
 use ditto_core::telemetry::status::Status;
-use ditto_executor::config::ExecutorConfig;
 use serde_json::{Value, json};
 
 use super::doctor::membership::{NOT_RUNNING, START};
-use super::executor::{ExecutorTarget, settings};
+use super::executor::{ExecutorTarget, Settings, settings};
 use super::source::Source;
-use crate::config::{KeysConfig, OperatorConfig};
+use crate::config::OperatorConfig;
 use crate::transactions::block_on;
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging, with_causes};
 use ditto_system::Untrusted;
@@ -49,42 +48,18 @@ pub fn act(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
     show(source, options).map_err(|error| anyhow!("{}. {OFFLINE_HINT}", with_causes(&error).trim_end_matches('.')))
 }
 
-/// The settings of an operator, or of an executor that runs alone.
-struct Setup {
-    /// `None` for an executor that runs alone.
-    config: Option<OperatorConfig>,
-    executor_target: Option<ExecutorTarget>,
-    keys: KeysConfig,
-    executor: ExecutorConfig,
-    listen_address: SocketAddr,
-}
-
-impl Setup {
-    fn load(source: &Source) -> anyhow::Result<Self> {
-        // With the address of a DittoEntryPoint, there is no consensus part.
-        if let Some(target) = source.entry_point()? {
-            let settings = settings(source.overrides())?;
-            return Ok(Self {
-                config: None,
-                executor_target: Some(target),
-                keys: settings.keys,
-                executor: settings.executor,
-                listen_address: settings.telemetry.listen,
-            });
-        }
-        let config = source.load()?;
-        Ok(Self {
-            executor_target: ExecutorTarget::of(&config),
-            keys: config.keys.clone(),
-            executor: config.executor.clone(),
-            listen_address: config.telemetry.listen,
-            config: Some(config),
-        })
-    }
-}
-
 fn show(source: &Source, options: &StatusOptions) -> anyhow::Result<()> {
-    let Setup { config, executor_target, keys, executor, listen_address } = Setup::load(source)?;
+    let (config, executor_target, Settings { keys, telemetry, executor, .. }) = match source.entry_point()? {
+        // With the address of a DittoEntryPoint, there is no consensus part.
+        Some(target) => (None, Some(target), settings(source.overrides())?),
+        None => {
+            let config = source.load()?;
+            let target = ExecutorTarget::of(&config);
+            let OperatorConfig { keys, telemetry, executor, .. } = config.clone();
+            (Some(config), target, Settings { state_dir: None, keys, telemetry, executor })
+        }
+    };
+    let listen_address = telemetry.listen;
     let address = match options.address {
         Some(address) => address,
         None => keys.open_signer()?.address(),

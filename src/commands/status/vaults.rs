@@ -2,7 +2,6 @@
 
 use alloy::primitives::{Address, U256};
 use anstream::println;
-use anyhow::Context;
 use chrono::DateTime;
 use ditto_chain::Stall;
 use ditto_core::telemetry::status::ExecutorStatus;
@@ -11,7 +10,7 @@ use ditto_executor::skip_reason::SkipReason;
 use serde_json::{Value, json};
 
 use super::{ether, flag_row, row};
-use crate::commands::executor::ExecutorTarget;
+use crate::commands::executor::{ExecutorTarget, latest_head};
 use ditto_core::terminal::{BOLD, DIM, WARNING, hanging};
 use ditto_system::Untrusted;
 
@@ -40,7 +39,7 @@ impl<'a> VaultsStatus<'a> {
         still: Option<Stall>,
     ) -> anyhow::Result<Self> {
         let (node, heads, _following) = target.follow(signer).await?;
-        let head = heads.latest().context("the node reports no block")?;
+        let head = latest_head(&heads)?;
         let present = still.map_or(head.number, |still| still.expected.max(head.number));
         let standing = ditto_executor::status::ExecutorStatus::read(&node, head, present).await?;
         let skip_reason = SkipReason::foreseen(&standing.now, config, signer);
