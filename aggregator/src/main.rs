@@ -152,37 +152,8 @@ fn main() -> ExitCode {
     if let Err(error) = forbid_dumps() {
         eprintln!("ditto-aggregator: cannot disable core dumps: {error}");
     }
-    let done = match parse_with_contract::<Cli>(std::env::args_os()).unwrap_or_else(|error| error.exit()).command {
-        Command::Run(source) => run(&source),
-        Command::Config { what: ConfigCommand::Check { source, offline } } => check(source, offline),
-        Command::Instance { what } => {
-            let done = what
-                .act(Role::Aggregator, |file, contract| AggregatorConfig::load(Some(file), &[], contract).map(drop));
-            done.map(|()| ExitCode::SUCCESS)
-        }
-        Command::Doctor { source, json } => run_doctor(&source, json),
-        Command::Config { what: ConfigCommand::Show { source, json } } => show(source, json),
-        Command::Top { source, url, once, every } => run_top(&source, url, once, every),
-        Command::Metrics => {
-            print!("{}", table(&catalog(report::describe_all)));
-            Ok(ExitCode::SUCCESS)
-        }
-        Command::Completions { shell } => {
-            // `generate` panics if its output fails, whereas `console::begin` handles a failed `print!`.
-            let mut script = Vec::new();
-            clap_complete::generate(shell, &mut Cli::command(), "ditto-aggregator", &mut script);
-            print!("{}", String::from_utf8_lossy(&script));
-            Ok(ExitCode::SUCCESS)
-        }
-        Command::Man { directory } => {
-            clap_mangen::generate_to(Cli::command(), directory).map(|()| ExitCode::SUCCESS).map_err(anyhow::Error::from)
-        }
-        Command::Keys { what } => command::act(&what).map(|()| ExitCode::SUCCESS).map_err(anyhow::Error::from),
-        Command::Ledger { source, json } => list_ledger(&source, json),
-        Command::Evidence { source, json, export: None } => list_faults(&source, json),
-        Command::Evidence { source, json, export: Some(directory) } => export_proofs(&source, &directory, json),
-    };
-    match done {
+    let cli = parse_with_contract::<Cli>(std::env::args_os()).unwrap_or_else(|error| error.exit());
+    match execute(cli.command) {
         Ok(code) => code,
         // The reader closed the pipe, as `head` does.
         Err(error) if error.downcast_ref::<io::Error>().is_some_and(|error| error.kind() == ErrorKind::BrokenPipe) => {
@@ -195,6 +166,35 @@ fn main() -> ExitCode {
             ExitCode::FAILURE
         }
     }
+}
+
+fn execute(command: Command) -> anyhow::Result<ExitCode> {
+    match command {
+        Command::Run(source) => return run(&source),
+        Command::Config { what: ConfigCommand::Check { source, offline } } => check(source, offline)?,
+        Command::Instance { what } => {
+            what.act(Role::Aggregator, |file, contract| AggregatorConfig::load(Some(file), &[], contract).map(drop))?;
+        }
+        Command::Doctor { source, json } => return run_doctor(&source, json),
+        Command::Config { what: ConfigCommand::Show { mut source, json } } => {
+            source.contract.only_for_show();
+            print!("{}", source.contract.render(source.loaded()?.shown()?, json));
+        }
+        Command::Top { source, url, once, every } => run_top(&source, url, once, every)?,
+        Command::Metrics => print!("{}", table(&catalog(report::describe_all))),
+        Command::Completions { shell } => {
+            // `generate` panics if its output fails, whereas `console::begin` handles a failed `print!`.
+            let mut script = Vec::new();
+            clap_complete::generate(shell, &mut Cli::command(), "ditto-aggregator", &mut script);
+            print!("{}", String::from_utf8_lossy(&script));
+        }
+        Command::Man { directory } => clap_mangen::generate_to(Cli::command(), directory)?,
+        Command::Keys { what } => command::act(&what)?,
+        Command::Ledger { source, json } => list_ledger(&source, json)?,
+        Command::Evidence { source, json, export: None } => return list_faults(&source, json),
+        Command::Evidence { source, json, export: Some(directory) } => export_proofs(&source, &directory, json)?,
+    }
+    Ok(ExitCode::SUCCESS)
 }
 
 fn run(source: &Source) -> anyhow::Result<ExitCode> {
@@ -233,7 +233,7 @@ fn run_doctor(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
     Ok(if show_findings(&findings, json) { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
-fn check(mut source: Source, offline: bool) -> anyhow::Result<ExitCode> {
+fn check(mut source: Source, offline: bool) -> anyhow::Result<()> {
     if offline {
         source.contract.only_for_offline_check();
     }
@@ -271,7 +271,7 @@ fn check(mut source: Source, offline: bool) -> anyhow::Result<ExitCode> {
     }
     if source.contract.has_placeholders() {
         println!("the configuration is good, as far as it can be checked without reading the network's settings");
-        return Ok(ExitCode::SUCCESS);
+        return Ok(());
     }
     println!("the configuration is good");
     if let Some(chain) = config.chains.get(&config.network.target_chain) {
@@ -282,16 +282,10 @@ fn check(mut source: Source, offline: bool) -> anyhow::Result<ExitCode> {
     if let Some(comparison) = comparison {
         println!("rules      {}", comparison.asked);
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
-fn show(mut source: Source, json: bool) -> anyhow::Result<ExitCode> {
-    source.contract.only_for_show();
-    print!("{}", source.contract.render(source.loaded()?.shown()?, json));
-    Ok(ExitCode::SUCCESS)
-}
-
-fn run_top(source: &Source, url: Option<String>, once: bool, every: u64) -> anyhow::Result<ExitCode> {
+fn run_top(source: &Source, url: Option<String>, once: bool, every: u64) -> anyhow::Result<()> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let url = match url {
         Some(url) => url.into(),
@@ -302,7 +296,7 @@ fn run_top(source: &Source, url: Option<String>, once: bool, every: u64) -> anyh
         },
     };
     runtime.block_on(top::run(&TopOptions { url, once, every: Duration::from_millis(every) }))?;
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 /// Finds this machine's aggregator: at the port in the packages' configuration, or at the default one. An operator
@@ -313,13 +307,13 @@ async fn find_local_url() -> RpcUrl {
     if found { default } else { RpcUrl::from("http://127.0.0.1:9401") }
 }
 
-fn export_proofs(source: &Source, directory: &Path, json: bool) -> anyhow::Result<ExitCode> {
+fn export_proofs(source: &Source, directory: &Path, json: bool) -> anyhow::Result<()> {
     let config = source.load()?;
     anyhow::ensure!(config.state_dir.is_dir(), "`state_dir`: there is no directory {}", config.state_dir.display());
     let exported =
         export(RecordFile::list(&config.state_dir)?, directory, &config.network, SystemClock.now_ms() / 1_000)?;
     println!("{}", if json { serde_json::to_string(&exported)? } else { exported.to_string() });
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 fn list_faults(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
@@ -378,7 +372,7 @@ async fn read_tasks(config: &AggregatorConfig) -> anyhow::Result<Vec<TaskRecord>
     }
 }
 
-fn list_ledger(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
+fn list_ledger(source: &Source, json: bool) -> anyhow::Result<()> {
     let config = source.load()?;
     let tasks = tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(read_tasks(&config))?;
     let mut out = BufWriter::new(io::stdout().lock());
@@ -387,7 +381,7 @@ fn list_ledger(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
             writeln!(out, "{}", serde_json::to_string(task)?)?;
         }
         out.flush()?;
-        return Ok(ExitCode::SUCCESS);
+        return Ok(());
     }
     writeln!(
         out,
@@ -408,7 +402,7 @@ fn list_ledger(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
     }
     writeln!(out, "{} tasks", tasks.len())?;
     out.flush()?;
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 fn detail(task: &TaskRecord) -> String {

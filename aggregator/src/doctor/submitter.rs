@@ -55,6 +55,7 @@ pub async fn balance(findings: &mut Findings, config: &AggregatorConfig, address
 /// The EntryPoint pays the fees to the submitter, and a submission reverts if that transfer does.
 async fn accepts_ether(findings: &mut Findings, rpc: &Rpc, address: Address, head: &Head) {
     let code = rpc.code(address, at(head.hash)).await;
+    // The check of the balance reports a node that does not answer.
     if !code.is_ok_and(|code| !code.is_empty()) {
         return;
     }
