@@ -77,7 +77,7 @@ pub fn check_text(planner: &mut Planner, center: Contract, slots: SlotSchedule, 
     };
     let old_starts = old.network.editions();
     let now = planner.head(center.chain)?.timestamp;
-    let slot = slots.slot_at_ms(now.saturating_mul(1_000)).unwrap_or_default();
+    let slot = planner.current_slot(slots)?;
     editions::note_changes(planner, old_starts, new_starts, slots, slot);
     // Nodes have not adopted a text that waits for its notice, so returning to the earlier one splits nobody.
     if new.check_replaces(&old, slot).is_err()

@@ -159,8 +159,7 @@ fn check_settings(planner: &mut Planner, deployment: &Deployment, findings: &mut
     let center = deployment.require(Kind::Center)?;
     let obls = deployment.require(Kind::Obls)?;
     let network = &announced.network;
-    let slot =
-        deployment.slots.slot_at_ms(planner.head(center.chain)?.timestamp.saturating_mul(1_000)).unwrap_or_default();
+    let slot = planner.current_slot(deployment.slots)?;
     let aggregator =
         announced.changes.range(..=slot).rev().find_map(|(_, change)| change.aggregator).unwrap_or(network.aggregator);
     findings.ok(

@@ -7,6 +7,7 @@ pub(crate) use ditto_chain::bindings::curators::DEPLOYER as CREATE2_PROXY;
 
 use crate::contracts::{Contract, Kind, creator_code};
 use crate::revisions::Revisions;
+use crate::spec::Spec;
 
 /// ERC-4337's EntryPoint v0.7.
 pub const ENTRY_POINT: Address = address!("0000000071727De22E5E9d8BAf0edAc6f37da032");
@@ -24,6 +25,19 @@ pub struct Layout {
     revisions: Revisions,
 }
 
+impl Spec {
+    #[must_use]
+    pub fn layout(&self) -> Layout {
+        let l1_chain = self.stake.as_ref().map(|stake| stake.chain);
+        Layout {
+            inherited_registry: self.predecessor.as_ref().map(|predecessor| predecessor.registry),
+            has_revised_entry_point: self.revised_entry_point,
+            revisions: self.revisions,
+            ..Layout::new(self.founder, &self.network.name, self.network.target_chain, l1_chain)
+        }
+    }
+}
+
 impl Layout {
     pub(crate) fn new(founder: Address, name: &str, target_chain: u64, l1_chain: Option<u64>) -> Self {
         Self {
@@ -35,10 +49,6 @@ impl Layout {
             has_revised_entry_point: false,
             revisions: Revisions::default(),
         }
-    }
-
-    pub(crate) fn with_revisions(self, revisions: Revisions, has_revised_entry_point: bool) -> Self {
-        Self { has_revised_entry_point, revisions, ..self }
     }
 
     /// The name from which the NetworkDeployer derives a contract's address.
@@ -56,10 +66,6 @@ impl Layout {
 
     fn created(&self, name: &str) -> Address {
         self.address(Kind::Deployer).create2_from_code(keccak256(name), creator_code()).create(1)
-    }
-
-    pub(crate) fn with_registry(self, registry: Address) -> Self {
-        Self { inherited_registry: Some(registry), ..self }
     }
 
     /// The contract's address, whether or not it is deployed yet.

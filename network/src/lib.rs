@@ -8,7 +8,6 @@
 #![cfg_attr(not(test), warn(unused_crate_dependencies))]
 
 // Only the binary uses these.
-use clap as _;
 use clap_complete as _;
 use clap_mangen as _;
 

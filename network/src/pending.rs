@@ -452,7 +452,7 @@ pub(crate) fn penalty_start(
     slots: SlotSchedule,
     fault: u8,
 ) -> Result<Option<u64>> {
-    let current = slots.slot_at_ms(planner.head(manager.chain)?.timestamp.saturating_mul(1_000)).unwrap_or_default();
+    let current = planner.current_slot(slots)?;
     let mut penalty = |slot| planner.read(manager, ChallengeManager::penaltyOfCall { fault, slot });
     let eventual = penalty(DISTANT_SLOT)?;
     if penalty(current)? == eventual {

@@ -8,6 +8,7 @@ use alloy::primitives::{Address, U256, keccak256};
 use alloy::sol_types::SolCall;
 use ditto_chain::Header;
 use ditto_core::onchain_config::check_contracts;
+use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_tx::sender::Payer;
 use revm::context::result::ExecutionResult;
 use tokio::runtime::Handle;
@@ -68,6 +69,12 @@ impl Planner {
 
     pub(crate) fn head(&mut self, chain: u64) -> Result<Header> {
         Ok(self.fork(chain)?.remote().head)
+    }
+
+    /// The slot of the target chain's latest block; 0 before genesis.
+    pub(crate) fn current_slot(&mut self, slots: SlotSchedule) -> Result<Slot> {
+        let now = self.head(self.target_chain())?.timestamp;
+        Ok(slots.slot_at_ms(now.saturating_mul(1_000)).unwrap_or_default())
     }
 
     pub(crate) fn has_code(&mut self, chain: u64, address: Address) -> Result<bool> {

@@ -8,7 +8,6 @@ use ditto_protocol::DEFAULT_SERVICE_GAS;
 use ditto_protocol::network::{Changes, NetworkConfig};
 use serde::{Deserialize, Serialize};
 
-use crate::layout::Layout;
 use crate::revisions::Revisions;
 
 /// The schema of a number that may be too large for a TOML integer.
@@ -220,14 +219,6 @@ pub(crate) fn small_committee(seats: u16) -> Option<String> {
 }
 
 impl Spec {
-    #[must_use]
-    pub fn layout(&self) -> Layout {
-        let l1_chain = self.stake.as_ref().map(|stake| stake.chain);
-        let layout = Layout::new(self.founder, &self.network.name, self.network.target_chain, l1_chain);
-        let layout = layout.with_revisions(self.revisions, self.revised_entry_point);
-        self.predecessor.as_ref().map_or(layout, |predecessor| layout.with_registry(predecessor.registry))
-    }
-
     /// The service fee that the hook should have; `None` to keep its present one.
     pub(crate) fn service_fee(&self) -> Option<u16> {
         // A network that was founded without the default must not get it unasked.

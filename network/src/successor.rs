@@ -35,7 +35,7 @@ pub fn init_successor(planner: &mut Planner, new: &Founding, center: Address) ->
     require!(own != center, "--name", "the preceding network has this founder and name; choose another");
     let deadline = planner.read(deployment.require(Kind::Center)?, AttestationCenter::aggregatorDeadlineCall {})?;
     let text = crate::spec_file::adapt_to_node(planner, template(new, old.first_block.unwrap_or_default(), 0))?;
-    let now = current_slot(planner, &deployment)?;
+    let now = planner.current_slot(deployment.slots)?;
     let mut network = NetworkConfig { name: new.name.clone(), aggregator: new.aggregator, ..old.network.clone() };
     continued(old.network.editions(), now).configure(&mut network);
     let unwritable = |error| Error::invalid(KEY, error);
@@ -80,7 +80,7 @@ pub(crate) fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
     let network = &spec.network;
     let timing = |rules: &NetworkConfig| (rules.schedule(), rules.validity_slots, rules.attempts);
     let is_same = timing(network) == timing(&old.network)
-        && keeps_the_past(old.network.editions(), network.editions(), current_slot(planner, &deployment)?)
+        && keeps_the_past(old.network.editions(), network.editions(), planner.current_slot(deployment.slots)?)
         && old.pin_lags.iter().all(|(id, lag)| spec.chains.get(id).is_some_and(|chain| chain.pin_lag_seconds == *lag))
         && without_aggregators(&old.changes).iter().all(|(slot, change)| spec.changes.get(slot) == Some(change));
     require!(is_same, KEY, "keep its slots, editions, pin lags and changes, as `init --succeeds` writes them now");
@@ -101,7 +101,7 @@ fn find(planner: &mut Planner, center: Address) -> Result<(Deployment, Announced
     if old.network.editions().get(EDITION).is_some() {
         followed_editions(planner, center, &old.network)?.configure(&mut old.network);
     }
-    let now = current_slot(planner, &deployment)?;
+    let now = planner.current_slot(deployment.slots)?;
     let starts = old.network.editions();
     require!(
         starts.lanes_since() <= now,
@@ -121,11 +121,6 @@ fn followed_editions(planner: &mut Planner, center: Address, announced: &Network
     EditionStarts::default().configure(&mut network);
     announcement.map_err(|error| Error::invalid(KEY, error))?.adopt(&network);
     Ok(network.editions())
-}
-
-fn current_slot(planner: &mut Planner, deployment: &Deployment) -> Result<Slot> {
-    let now = planner.head(planner.target_chain())?.timestamp;
-    Ok(deployment.slots.slot_at_ms(now.saturating_mul(1_000)).unwrap_or_default())
 }
 
 /// The editions of a successor that begins in this slot. Those that have begun keep their first slots, by which nodes read

@@ -1,7 +1,8 @@
 //! Parses and formats amounts and times.
 
 use alloy::primitives::U256;
-use alloy::primitives::utils::{format_ether, parse_ether};
+use alloy::primitives::utils::parse_ether;
+use ditto_core::exact_ether;
 
 pub(crate) const DAY: u64 = 86_400;
 
@@ -9,8 +10,7 @@ pub(crate) const DAY: u64 = 86_400;
 #[must_use]
 pub fn ether(wei: U256) -> String {
     let step = U256::from(10_u64.pow(12));
-    let text = format_ether(wei.div_ceil(step).saturating_mul(step));
-    format!("{} ether", text.trim_end_matches('0').trim_end_matches('.'))
+    format!("{} ether", exact_ether(wei.div_ceil(step).saturating_mul(step)))
 }
 
 /// Parses an amount of ether, such as `0.5`, into wei.
@@ -39,6 +39,7 @@ pub fn date(seconds: u64) -> String {
 
 #[cfg(test)]
 mod tests {
+    use alloy::primitives::utils::format_ether;
     use proptest::prelude::*;
 
     use super::*;
