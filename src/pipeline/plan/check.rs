@@ -37,7 +37,7 @@ const CONCURRENT: usize = 256;
 const CHECKS_PERCENT: u32 = 25;
 /// One in this many checks may be slow without delaying its part.
 const SLOW_ONE_IN: usize = 8;
-/// Checks end with their slot, but get at least this share of one.
+/// Checks of the own list end with their slot, but get at least this share of one.
 const LEAST_TIME_PERCENT: u32 = 50;
 /// Occurrences whose code is fetched together, while the earlier ones run.
 const NEW_CODES: usize = 64;
@@ -136,6 +136,10 @@ impl Plan {
         let result = match self.occurrences.decide(&check, context).await {
             Ok(due) if due.in_flight => Err(Ending::InFlight),
             Ok(due) if origin == Origin::Proposed => Ok(due),
+            // It is checked again if it is proposed, with more time.
+            Ok(due) if due.evidence.is_err() && check.until.is_some_and(|until| until.expired()) => {
+                Err(Ending::Deferred(Deferral::NoTime))
+            }
             Ok(due) => match self.is_paid_for(&due, context).await {
                 Ok(true) => Ok(due),
                 Ok(false) => Err(Ending::Unsponsored),
@@ -171,12 +175,17 @@ impl<'a> Part<'a> {
         let funds = plan.prefetch_for(checks, context);
         plan.prefetch_nonces(checks, context);
         let least = plan.part_of_slot(LEAST_TIME_PERCENT) + context.delay().waiting() * LEAST_TIME_PERCENT / 100;
-        let is_late = context.end.remaining().is_some_and(|left| left < least);
+        let until = match origin {
+            // Without this operator's vote, the task may expire, and block its workflow until then.
+            Origin::Proposed => context.results_until,
+            Origin::Own => context.end,
+        };
+        let is_late = until.remaining().is_some_and(|left| left < least);
         Self {
             plan,
             queue,
             origin,
-            until: if is_late { Deadline::after(least) } else { context.end },
+            until: if is_late { Deadline::after(least) } else { until },
             pending: checks.iter().map(|check| (check.occurrence, Run::from(check))).collect(),
             skipped: Vec::new(),
             funds,

@@ -19,7 +19,7 @@ use crate::slot_state::context::SlotContext;
 
 impl Plan {
     /// Whether a due run has a payer that is worth running it for.
-    /// If the slot ends first, only an earlier refusal counts against it.
+    /// An answer after the slot's end still serves the next slots.
     pub(super) async fn is_paid_for(&self, due: &Candidate, context: &SlotContext) -> Result<bool, RpcError> {
         let workflow = &due.workflow;
         let Some(paymaster) = workflow.paymaster() else { return Ok(true) };
@@ -28,20 +28,19 @@ impl Plan {
             return Ok(true);
         }
         let need = self.admit_sponsored(due, context);
+        if need == Need::Nothing {
+            return Ok(true);
+        }
         // Boxed, so that the checks of other workflows stay small.
         let asking = Box::pin(async {
-            let consent = match need {
-                Need::Nothing => Ok(true),
-                Need::Trial => self.ask(paymaster, due, context).await,
-                Need::Funds => Ok(false),
-            };
+            let consent = if need == Need::Trial { self.ask(paymaster, due, context).await } else { Ok(false) };
             let account = Payer::Account(workflow.account);
             if matches!(consent, Ok(true)) || funds::can_pay(&self.target, self.contracts, account, context).await {
                 return Ok(true);
             }
             consent
         });
-        context.end.within(asking).await.unwrap_or(Ok(need != Need::Funds))
+        context.results_until.within(asking).await.unwrap_or(Err(RpcError::Late { chain: self.network.target_chain }))
     }
 
     fn admit_sponsored(&self, due: &Candidate, context: &SlotContext) -> Need {

@@ -320,9 +320,21 @@ impl Submit {
         }
         let (view, pending) = tokio::join!(self.view(), self.ensure_not_pending_elsewhere(turn, data));
         let view = view?;
+        self.ensure_aggregator_had_a_block(certified, &view).await?;
         self.ensure_sole_submitter(certified, &view).await?;
         pending?;
         Ok(self.inherited_gas(turn, &view).await)
+    }
+
+    /// A batch may arrive after the deadline. An aggregator that is at work then still gets the next block, because a standby
+    /// with a late endpoint would not see its transaction.
+    async fn ensure_aggregator_had_a_block(&self, certified: &Certified, view: &ChainView) -> Result<(), SubmitError> {
+        let batch = &certified.batch;
+        let next_second = batch.seen_ms / 1_000 + 1;
+        if view.head.timestamp < next_second && view.is_sending(&self.rpc, batch.proposed.proposal.aggregator).await? {
+            return Err(SubmitError::NotYet(next_second));
+        }
+        Ok(())
     }
 
     /// On a crowded chain, standbys take turns of one slot. During its own, a standby may use the gas of those before it.
