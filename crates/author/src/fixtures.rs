@@ -2,6 +2,8 @@
 
 #![allow(clippy::unwrap_used)]
 
+use crate::chain::inspect::WorkflowStatus;
+use crate::trial::assessment::{Facts, Report};
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, U256, Uint};
@@ -174,4 +176,10 @@ pub(crate) fn returned<C: SolCall>(value: &C::Return) -> Result<Value, Value> {
 /// An endpoint's error for a call that reverts.
 pub(crate) fn revert(data: &[u8]) -> Value {
     json!({ "code": 3, "message": "execution reverted", "data": alloy::hex::encode_prefixed(data) })
+}
+
+/// The report of a workflow that has never executed.
+pub(crate) fn report(found: Found, facts: Facts) -> Report {
+    let network = network(endpoint(|_, _| Ok(Value::Null)));
+    Report::decide(WorkflowStatus::new(&network, found), facts)
 }

@@ -1,7 +1,8 @@
 //! Styles and layout of the commands' output. `anstream` removes colours in files, in pipes,
 //! and with `NO_COLOR`.
 
-use anstyle::{AnsiColor, Style};
+use anstyle::AnsiColor;
+pub use anstyle::Style;
 
 /// The most important text.
 pub const BOLD: Style = Style::new().bold();

@@ -98,3 +98,11 @@ impl Progress {
         (!keys.is_empty()).then(|| ("handled".to_owned(), keys))
     }
 }
+
+impl Owed {
+    /// Whether an earlier operation has begun the run.
+    #[must_use]
+    pub fn has_begun(&self) -> bool {
+        self.progress.as_ref().is_some_and(|progress| progress.first.is_some())
+    }
+}

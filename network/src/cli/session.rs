@@ -77,7 +77,12 @@ impl Common {
     pub async fn drift(&self) -> anyhow::Result<Vec<Finding>> {
         let mut findings = Findings::default();
         let name = self.file().display().to_string();
-        let Ok(spec) = self.spec() else { return Ok(Vec::new()) };
+        let spec = match self.spec() {
+            Ok(spec) => spec,
+            Err(error) if self.file.is_some() => return Err(error),
+            // The default file may be missing, or describe another network.
+            Err(_) => return Ok(Vec::new()),
+        };
         let plan = move |planner: &mut Planner| setup::plan(planner, &spec, std::path::Path::new(""));
         let detail = match Planner::run(&self.connect().await?, plan).await {
             Ok(((), plan)) => plan.steps.iter().map(|step| step.what.as_str()).collect::<Vec<_>>().join("; "),

@@ -49,13 +49,12 @@ impl Attempts for AnvilAttempts<'_> {
     async fn is_empty(&self, run: EarlierRun<'_>) -> anyhow::Result<bool> {
         let EarlierRun { version, slot, block, owed } = run;
         let found = version.found;
-        let chains = version.chains;
-        let present = chains.network;
+        let present = version.chains.network;
         // An edit may have replaced the version that was due.
         let project = attempt::project(present, found, &published::code(present, found).await?)?;
         let network = Network { block: Block { rules: present.block.rules, ..block }, ..present.clone() };
         let feeds = FeedFlags::default();
-        let due = DueRun { project: &project, network: &network, found, chains, slot, owed, feeds: &feeds };
+        let due = DueRun { project: &project, network: &network, found, slot, owed, feeds: &feeds };
         let evaluated = Box::pin(due.evaluate::<ScriptRunner>(self.notes)).await?;
         Ok(matches!(evaluated.evaluation, Evaluation::Nothing))
     }

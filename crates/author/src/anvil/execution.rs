@@ -8,7 +8,7 @@ use anyhow::{Context, bail, ensure};
 use clap::Args;
 use ditto_chain::bindings::hook::DittoHook::handoverCall;
 use ditto_chain::{ContractsConfig, DRY_RUN_ORIGIN, OperationFailure, OutcomeDecoder};
-use ditto_evaluator::{Built, Code, Decided, Diagnostic, Evaluation, MAX_ITEMS, Owed, Stop, Unknown};
+use ditto_evaluator::{Built, Code, Decided, Diagnostic, Evaluation, MAX_ITEMS, Stop, Unknown};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::task::WorkflowId;
 use serde::Serialize;
@@ -168,8 +168,7 @@ impl Test<'_> {
 
         let project = &self.installed.project;
         let feeds = &self.options.feeds;
-        let due =
-            DueRun { project, network: &network, found: &found, chains: &chains, slot: *slot, owed: &owed, feeds };
+        let due = DueRun { project, network: &network, found: &found, slot: *slot, owed: &owed, feeds };
         let evaluated = due.evaluate::<ScriptRunner>(notes).await?;
         self.report.logs.extend_from_slice(&evaluated.run.report.logs);
         match &evaluated.evaluation {
@@ -187,7 +186,7 @@ impl Test<'_> {
             _ => {
                 self.report.outcome = Outcome::NothingToDo;
                 let has_events = !owed.logs.is_empty();
-                if !has_begun(&owed) && (workflow.is_scheduled() || has_events) {
+                if !owed.has_begun() && (workflow.is_scheduled() || has_events) {
                     AnvilAttempts { anvil: &self.installed.anvil, notes }.close(&chains, due_slot).await?;
                     if !workflow.is_scheduled() {
                         self.report.diagnostics.push(closed_note(workflow, schedule.start_seconds(due_slot)));
@@ -209,7 +208,7 @@ impl Test<'_> {
             return Err(Unknown.into());
         }
         let stop = match decided {
-            Ok(decided) if has_begun(&decided.owed) => return Ok(Some(decided)),
+            Ok(decided) if decided.owed.has_begun() => return Ok(Some(decided)),
             Ok(decided) => {
                 let first = first_attempt(&attempts, version, decided.due_slot, &[]).await;
                 if first.context("cannot repeat the run at its due time's own block")? != FirstAttempt::Empty {
@@ -305,9 +304,4 @@ impl Test<'_> {
         let Some(out) = self.unread_artifacts.take() else { return Ok(()) };
         artifacts::learn_errors(&mut self.decoder, &out).with_context(|| format!("cannot read {}", out.display()))
     }
-}
-
-/// Whether an earlier operation has begun the run.
-fn has_begun(owed: &Owed) -> bool {
-    owed.progress.as_ref().is_some_and(|progress| progress.first.is_some())
 }

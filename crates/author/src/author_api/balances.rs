@@ -25,9 +25,9 @@ pub(crate) struct Balances {
 
 impl Balances {
     pub(crate) async fn read(network: &Network, account: Address) -> anyhow::Result<Self> {
-        let Network { rpc, contracts, block, first_block, .. } = network;
+        let Network { rpc, contracts, block, .. } = network;
         let (deposit, ether) = cost::funds(rpc, contracts.entry_point, block.hash, account).await?;
-        let published = index::published(rpc, contracts.registry, block, *first_block, account).await?;
+        let published = index::published(network, account).await?;
         let mut named = assets::named(network, account, &published).await?;
         named.truncate(CANDIDATES);
         let held = assets::balances(network, account, &named).await?;

@@ -1,5 +1,7 @@
 //! The page about one workflow: what is wrong, what it does, what it may do, and what it moved.
 
+use crate::chain::inspect::WorkflowStatus;
+use crate::trial::assessment::{Finding, Report, Scope};
 use alloy::primitives::{Address, U256};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::CallRule;
 use ditto_evaluator::Code;
@@ -17,11 +19,9 @@ use crate::author_api::html::Text;
 use crate::author_api::layout::{self, capitalised, prose};
 use crate::chain::cache::Cache;
 use crate::chain::executions::{Ended, Execution};
-use crate::chain::inspect;
 use crate::chain::moved::{self, Changes, Moved};
-use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
-use crate::chain::operator::Report;
+use crate::chain::operator;
 use crate::chain::published::{self, Found};
 use crate::chain::session_id::SessionId;
 use crate::model::bundle::libraries;
@@ -30,9 +30,9 @@ use crate::model::grant::Grant;
 use crate::model::sentence::{self, short};
 use crate::model::units::{counted, date, grouped};
 use crate::send::permits;
-use crate::trial::status::{FullStatus, Status};
-use crate::trial::summary::{REPEATED, Summary};
-use crate::trial::{losses, report};
+use crate::trial::report;
+use crate::trial::status::Details;
+use crate::trial::summary::Summary;
 
 /// Maximum number of executions on a page.
 const EXECUTIONS: usize = 10;
@@ -46,29 +46,22 @@ const MANY_RUNS: u64 = 1_000;
 /// The page, and the first due time on it.
 pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> anyhow::Result<(String, Option<i64>)> {
     let _cache = Cache::open(network);
-    let report = Report { runs: recent.of(id), failing_checks: Vec::new() };
-    let mut full = FullStatus::read(network, id, EXECUTIONS, &Nearby::nothing(), None, losses::RUNS, report).await?;
-    let found = published::find(network, id).await?;
+    let operator = operator::Report { runs: recent.of(id), failing_checks: Vec::new() };
+    let mut details = Details::read(&Scope::new(network, &Decoder::standard()), id, EXECUTIONS, operator).await?;
+    let summary = details.report.summary(network, &details.decoder).await;
+    let report = &details.report;
+    let status @ WorkflowStatus { found, .. } = &report.status;
     let session = SessionId::from(&found.workflow);
-    let decoder = full.decoder.clone();
-    let summary = match full.summary.take() {
-        Some(summary) => summary,
-        None => {
-            let mut status = inspect::at(network, found.clone(), REPEATED, &decoder).await?;
-            status.confirm_transfers(network).await;
-            Summary::read(network, &status, &decoder).await
-        }
-    };
-    let mut allowed = Allowed::read(network, session, decoder).await?;
-    let status = &full.status;
-    let balances = Balances::read(network, status.account).await?;
-    let code = published::code(network, &found).await.and_then(|code| crate::model::restored::text_or_calls(&code));
+    let mut allowed = Allowed::read(network, session, details.decoder.clone()).await?;
+    let balances = Balances::read(network, session.account).await?;
+    let now = network.block.timestamp;
+    let code = published::code(network, found).await.and_then(|code| crate::model::restored::text_or_calls(&code));
     let (script, declared) = code.unwrap_or_default();
 
     let mut history = Vec::new();
-    for execution in status.executions.iter().chain(&status.earlier_executions).take(EXECUTIONS) {
+    for execution in status.executions.iter().chain(&status.earlier).take(EXECUTIONS) {
         // The page says that a run's transfers are unknown. It omits the error, which can name the operator's endpoint.
-        history.push((execution, moved::read_run(network, session, execution, &full.continued).await.ok()));
+        history.push((execution, moved::read_run(network, session, execution, &status.continued).await.ok()));
     }
     let mut own_runs = history.iter().filter(|(execution, _)| execution.workflow == id);
     let last_run = own_runs.find_map(|(_, moved)| moved.as_ref());
@@ -88,50 +81,51 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
 
     let decoder = &allowed.permissions.decoder;
     // The state has a line of its own.
-    let calls = Store { registry: network.contracts.registry, session_key: status.session_key }.split(calls).0;
+    let calls = Store { registry: network.contracts.registry, session_key: session.session_key }.split(calls).0;
     let body = html! {
-        (render_header(&full, &summary, allowed.purpose().as_deref()))
-        section { h2 { "The account's balances" } (balances.render()) (render_fees(status)) (layout::account_buttons(status.account, false)) }
-        section { h2 { "What it may do" } (render_permissions(status, &found, &allowed)) }
+        (render_header(&details, now, &summary, allowed.purpose().as_deref()))
+        section { h2 { "The account's balances" } (balances.render()) (render_fees(report)) (layout::account_buttons(session.account, false)) }
+        section { h2 { "What it may do" } (render_permissions(status, now, &allowed)) }
         section { h2 { "What it moved" } (render_history(network, id, &history, &total, decoder)) }
         h2 { "For developers" }
         details { summary { "Its exact calls" } p { (intro) } (render_calls(calls, decoder)) @if calls.len() > CALLS { "… and more." } }
-        (render_exact_limits(&found, &allowed))
-        (render_source(&script, &found, status))
-        @if !full.losses.skipped.is_empty() {
+        (render_exact_limits(found, &allowed))
+        (render_source(&script, &details))
+        @if !report.losses.skipped.is_empty() {
             details {
                 summary { "Its latest skipped items" }
-                (layout::list(full.losses.skipped.iter().rev().take(CALLS).map(|item| html! { (Text(&item.key)) ": " (Text(&item.reason)) })))
+                (layout::list(report.losses.skipped.iter().rev().take(CALLS).map(|item| html! { (Text(&item.key)) ": " (Text(&item.reason)) })))
             }
         }
-        @if !status.runs.is_empty() {
-            details { summary { "Last runs, as this operator saw them" } (layout::list(status.runs.iter().map(layout::run))) }
+        @if !report.operator.runs.is_empty() {
+            details { summary { "Last runs, as this operator saw them" } (layout::list(report.operator.runs.iter().map(layout::run))) }
         }
     };
-    Ok((layout::document(&format!("Workflow {id}"), &body), status.next.first().map(|next| next.at)))
+    Ok((layout::document(&format!("Workflow {id}"), &body), status.next(network, 1).first().map(|next| next.at)))
 }
 
-fn render_header(full: &FullStatus, summary: &Summary, purpose: Option<&str>) -> Html {
-    let status = &full.status;
-    let Status { workflow: id, account, state, .. } = *status;
-    let changes = match &status.follows {
-        Some(follows) if !state.is_over() => Code::Curator.warnings(follows.changes("revoke it")),
-        _ => Vec::new(),
-    };
+fn render_header(details: &Details, now: u64, summary: &Summary, purpose: Option<&str>) -> Html {
+    let Details { report, follows, .. } = details;
+    let status @ &WorkflowStatus { ref found, state, .. } = &report.status;
+    let account = found.workflow.account;
+    let changes = follows.iter().filter(|_| !state.is_over()).flat_map(|follows| follows.changes("revoke it"));
+    let changes = Vec::from_iter(changes.map(|change| Finding::Checked(Code::Curator.warning(change))));
     // The summary has the next date.
-    let is_repeated = |code| summary.next.is_some() && matches!(code, Code::IntervalWait | Code::NotBegun);
-    let all = full.diagnostics.iter().chain(&changes).filter(|found| !is_repeated(found.code));
+    let is_repeated = |found: &Finding| {
+        summary.next.is_some() && matches!(found, Finding::IntervalWait { .. } | Finding::NotBegun { .. })
+    };
+    let all = report.findings.iter().chain(&changes).filter(|found| !is_repeated(found));
     let (problems, notes): (Vec<_>, Vec<_>) = all.partition(|found| needs_attention(found, state));
     html! {
-        h1 { (layout::title(id, status.name.as_deref())) " " (layout::badge(state, full.is_failing(), &full.verdict, &full.diagnostics)) }
+        h1 { (layout::title(found)) " " (layout::badge(report)) }
         p.quiet { "of " (layout::link(account)) }
         p { (layout::summary(Some(summary), purpose, status.executed + status.executed_earlier)) }
         (layout::problems(Vec::from_iter((!problems.is_empty()).then(|| findings::render(problems)))))
-        @if let Some(run) = full.losses.progress.as_ref().filter(|run| run.open > 0) { p.warn { (Text(capitalised(&run.in_words()))) "." } }
+        @if let Some(run) = report.losses.progress.as_ref().filter(|run| run.open > 0) { p.warn { (Text(capitalised(&run.in_words()))) "." } }
         @for note in notes { p { small { (Text(findings::sentence(note))) } } }
-        @if let Some(follows) = &status.follows { details { summary { "A curator maintains its code" } (prose(&follows.in_words())) } }
+        @if let Some(follows) = follows { details { summary { "A curator maintains its code" } (prose(&follows.in_words())) } }
         // An ended version's session may belong to its successor. The account's page knows that.
-        @if status.session_open && !state.is_over() { (layout::buttons(account, id, state)) }
+        @if found.open_session(now).is_some() && !state.is_over() { (layout::buttons(account, found.id, state)) }
     }
 }
 
@@ -145,12 +139,12 @@ fn render_calls(calls: &[Call], decoder: &Decoder) -> Html {
     }))
 }
 
-fn render_fees(status: &Status) -> Html {
-    let payer = match status.paymaster {
+fn render_fees(report: &Report) -> Html {
+    let payer = match report.status.found.paymaster {
         Some(paymaster) => format!("The sponsor {}, with {},", short(paymaster.address), ether(paymaster.deposit_wei)),
         None => "The account".to_owned(),
     };
-    let runs = status.runs_left.map(|left| {
+    let runs = report.runs_left().map(|left| {
         if left > U256::from(MANY_RUNS) {
             format!("more than {} runs", grouped(MANY_RUNS))
         } else {
@@ -160,12 +154,13 @@ fn render_fees(status: &Status) -> Html {
     html! { @if let Some(runs) = runs { p { small { (payer) " can pay the network fees of " (runs) "." } } } }
 }
 
-fn render_source(script: &str, found: &Found, status: &Status) -> Html {
+fn render_source(script: &str, Details { report, decoder, .. }: &Details) -> Html {
+    let found = &report.status.found;
     let script = libraries::move_to_end(script);
     let shown: String = script.chars().take(SCRIPT).collect();
     html! {
-        details { summary { "Its exact triggers" } (layout::list(status.triggers.iter().map(|text| html! { (Text(text)) }))) }
-        @if let Some(saved) = &status.saved_state { details { summary { "Its saved state" } pre { (Text(saved)) } } }
+        details { summary { "Its exact triggers" } (layout::list(found.describe_triggers(decoder).iter().map(|text| html! { (Text(text)) }))) }
+        @if let Some(saved) = &report.facts.saved_state { details { summary { "Its saved state" } pre { (Text(saved)) } } }
         @if !script.is_empty() {
             details {
                 summary { "Its arguments and script" }
@@ -179,12 +174,13 @@ fn render_source(script: &str, found: &Found, status: &Status) -> Html {
     }
 }
 
-fn render_permissions(status: &Status, found: &Found, allowed: &Allowed) -> Html {
-    if !status.session_open {
+fn render_permissions(status: &WorkflowStatus, now: u64, allowed: &Allowed) -> Html {
+    let found = &status.found;
+    if found.open_session(now).is_none() {
         return html! { p { "Nothing: its permission has ended. Token allowances that it gave stay until you change them." } };
     }
     let shared = if status.state.is_over() { "All versions with this name share one permission. " } else { "" };
-    let until = format!("{shared}Until {}", status.session_until.map_or_else(|| "you revoke it".into(), date));
+    let until = format!("{shared}Until {}", found.session_end(now).map_or_else(|| "you revoke it".into(), date));
     let shown = |rule: &CallRule| {
         html! { (Text(capitalised(&allowed.action(rule)))) br; small { (Text(capitalised(&allowed.limits(rule).join("; ")))) } }
     };

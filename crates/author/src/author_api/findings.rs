@@ -1,19 +1,22 @@
 //! Rewords diagnostics for owners. Most original messages name manifest keys, selectors or raw amounts, so they appear
 //! only on request.
 
+use crate::trial::assessment::Finding;
+use crate::trial::losses::{Loss, Lost};
 use ditto_evaluator::{Code, Diagnostic, Severity};
 use maud::{Html, html};
-use serde_json::Value;
 
 use crate::author_api::html::Text;
 use crate::author_api::layout::{capitalised, prose};
 use crate::model::state::State;
 use crate::model::units::{counted, date};
 
-pub(crate) fn needs_attention(found: &Diagnostic, state: State) -> bool {
-    match (found.code, found.severity) {
-        (Code::GivenUp | Code::ItemsSkipped | Code::Unconfirmed, _) => !is_uncertain(found),
-        (Code::EndpointIncomplete, _) => !state.is_over(),
+pub(crate) fn needs_attention(found: &Finding, state: State) -> bool {
+    let diagnostic = found.diagnostic();
+    match (found, diagnostic.severity) {
+        (Finding::GivenUp(loss), _) => !loss.is_uncertain,
+        _ if found.is_loss() => true,
+        _ if diagnostic.code == Code::EndpointIncomplete => !state.is_over(),
         (_, Severity::Note) => false,
         // The owner has paused or ended any other workflow on purpose.
         (_, Severity::Error) => matches!(state, State::Active | State::Resting),
@@ -22,7 +25,7 @@ pub(crate) fn needs_attention(found: &Diagnostic, state: State) -> bool {
 }
 
 /// Each finding as a sentence, with the original messages folded away.
-pub(crate) fn render<'a>(all: impl IntoIterator<Item = &'a Diagnostic>) -> Html {
+pub(crate) fn render<'a>(all: impl IntoIterator<Item = &'a Finding>) -> Html {
     let all = Vec::from_iter(all);
     let mut sentences = Vec::from_iter(all.iter().map(|found| sentence(found)));
     sentences.dedup();
@@ -32,47 +35,50 @@ pub(crate) fn render<'a>(all: impl IntoIterator<Item = &'a Diagnostic>) -> Html 
     }
 }
 
-fn is_uncertain(found: &Diagnostic) -> bool {
-    found.values.get("uncertain") == Some(&Value::Bool(true))
+/// As [`render`], for the results of other checks.
+pub(crate) fn render_checked(all: &[Diagnostic]) -> Html {
+    render(&Vec::from_iter(all.iter().cloned().map(Finding::Checked)))
 }
 
-pub(crate) fn sentence(found: &Diagnostic) -> String {
-    let number = |name: &str| found.values.get(name).and_then(Value::as_u64).unwrap_or_default();
-    let count = |thing: &str| counted(number("count") as usize, thing);
-    match found.code {
-        Code::LacksFunds | Code::GrantUnusable | Code::GrantTooSmall | Code::Paused | Code::Cancelled => {
-            format!("{}.", capitalised(&found.message))
+pub(crate) fn sentence(found: &Finding) -> String {
+    match *found {
+        Finding::IntervalWait { until } => format!("It runs again from {} on.", date(until)),
+        Finding::NotBegun { at } => format!("It begins at {}.", date(at)),
+        Finding::Skipped { due, items, .. } => {
+            format!("It skipped {} in the run of {}.", counted(items, "item"), date(due))
         }
-        Code::IntervalWait => format!("It runs again from {} on.", date(number("until"))),
-        Code::NotBegun => format!("It begins at {}.", date(number("valid_after"))),
-        Code::ItemsSkipped => format!("It skipped {} in the run of {}.", count("item"), date(number("due"))),
-        Code::Unconfirmed => format!(
+        Finding::Unconfirmed { due, transfers } => format!(
             "Its run of {} is unconfirmed: the token does not show {}. Check the balances.",
-            date(number("due")),
-            count("transfer")
+            date(due),
+            counted(transfers, "transfer")
         ),
-        Code::GivenUp => {
-            let from = date(number("from"));
-            match (found.values.get("what").and_then(Value::as_str), is_uncertain(found)) {
-                (Some("items"), false) => format!("It gave up {} of the run of {from}.", count("item")),
-                (Some("items"), true) => format!("It left {} open, which a later version may handle.", count("item")),
-                (Some("events"), false) => {
-                    format!("It did not finish {} in time, from {from} on. Some may be paid.", count("event"))
-                }
-                (Some("events"), true) => {
-                    format!(
-                        "It let {} expire, from {from} on. Its script may have had nothing to do for them.",
-                        count("event")
-                    )
-                }
-                _ => format!("It missed {}, from {from} on.", count("scheduled run")),
-            }
-        }
-        Code::ScriptNotRun if number("due") > 0 => {
+        Finding::GivenUp(ref loss) => loss_sentence(loss),
+        Finding::ScriptNotRun { late_since: Some(_) } => {
             "Nothing has run since its last due time. This page cannot tell whether the script had anything to do."
                 .to_owned()
         }
-        code => generic_sentence(code).to_owned(),
+        _ => match found.code() {
+            Code::LacksFunds | Code::GrantUnusable | Code::GrantTooSmall | Code::Paused | Code::Cancelled => {
+                format!("{}.", capitalised(&found.diagnostic().message))
+            }
+            code => generic_sentence(code).to_owned(),
+        },
+    }
+}
+
+fn loss_sentence(loss: &Loss) -> String {
+    let count = |thing: &str| counted(loss.count, thing);
+    let from = date(loss.from);
+    match (&loss.what, loss.is_uncertain) {
+        (Lost::Items(_), false) => format!("It gave up {} of the run of {from}.", count("item")),
+        (Lost::Items(_), true) => format!("It left {} open, which a later version may handle.", count("item")),
+        (Lost::Events { .. }, false) => {
+            format!("It did not finish {} in time, from {from} on. Some may be paid.", count("event"))
+        }
+        (Lost::Events { .. }, true) => {
+            format!("It let {} expire, from {from} on. Its script may have had nothing to do for them.", count("event"))
+        }
+        (Lost::DueTimes(..), _) => format!("It missed {}, from {from} on.", count("scheduled run")),
     }
 }
 
@@ -118,13 +124,15 @@ fn generic_sentence(code: Code) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::trial::losses::loss::Remedy;
 
     #[test]
     fn a_wait_needs_no_attention_but_a_loss_does_even_after_the_end() {
-        assert!(!needs_attention(&Code::IntervalWait.note(""), State::Active));
-        let loss = Code::GivenUp.warning("").with("what", "due_times").with("count", 2).with("from", 60);
-        assert_eq!(sentence(&loss), "It missed 2 scheduled runs, from 1970-01-01 00:01:00 UTC on.");
-        assert!(needs_attention(&loss, State::Done));
-        assert!(!needs_attention(&loss.with("uncertain", true), State::Active));
+        assert!(!needs_attention(&Finding::IntervalWait { until: 60 }, State::Active));
+        let loss = Loss::new(Lost::DueTimes(vec![60, 120], Remedy::None), 2, 60);
+        let missed = Finding::GivenUp(loss.clone());
+        assert_eq!(sentence(&missed), "It missed 2 scheduled runs, from 1970-01-01 00:01:00 UTC on.");
+        assert!(needs_attention(&missed, State::Done));
+        assert!(!needs_attention(&Finding::GivenUp(Loss { is_uncertain: true, ..loss }), State::Active));
     }
 }

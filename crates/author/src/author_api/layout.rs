@@ -1,7 +1,9 @@
 //! The parts that all pages share.
 
+use crate::chain::nearby::Nearby;
+use crate::chain::published::Found;
 use alloy::primitives::{Address, B256};
-use ditto_evaluator::{Code, Diagnostic};
+use ditto_evaluator::Code;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::history::recent::Run;
 use maud::{DOCTYPE, Html, html};
@@ -10,7 +12,7 @@ use crate::author_api::html::Text;
 use crate::chain::published::times;
 use crate::model::state::State;
 use crate::model::units::date;
-use crate::trial::assessment::{Verdict, is_untried};
+use crate::trial::assessment::{Health, Report};
 use crate::trial::summary::Summary;
 
 /// A complete HTML document around `body`.
@@ -87,22 +89,21 @@ pub(crate) fn summary(summary: Option<&Summary>, purpose: Option<&str>, runs: u6
     }
 }
 
-pub(crate) fn title(id: WorkflowId, name: Option<&str>) -> Html {
-    html! { @if let Some(name) = name { (Text(name)) " " small { "#" (id) } } @else { "Workflow " (id) } }
+pub(crate) fn title(found: &Found) -> Html {
+    let name = Nearby::default().name(found);
+    html! { @if let Some(name) = name { (Text(name)) " " small { "#" (found.id) } } @else { "Workflow " (found.id) } }
 }
 
-pub(crate) fn badge(state: State, failing: bool, verdict: &Verdict, diagnostics: &[Diagnostic]) -> Html {
-    let lacks_funds = diagnostics.iter().any(|found| matches!(found.code, Code::LacksFunds | Code::NoGasFunds));
-    let class = match state {
-        _ if failing => "bad",
-        State::Resting => "bad",
-        _ if verdict.is_unchecked() || (lacks_funds && state.goes_on()) => "warn",
-        State::Active if is_untried(diagnostics) => "quiet",
-        State::Active | State::Waiting => "good",
-        State::Paused => "warn",
-        _ => "quiet",
+pub(crate) fn badge(report: &Report) -> Html {
+    let lacks_funds = report.has(Code::LacksFunds) || report.has(Code::NoGasFunds);
+    let class = match (report.health(), report.status.state) {
+        (Health::Failing, _) | (_, State::Resting) => "bad",
+        (Health::Unknown, _) | (_, State::Paused) => "warn",
+        (_, state) if lacks_funds && state.goes_on() => "warn",
+        (Health::Working, _) => "good",
+        (Health::Untried | Health::Stopped, _) => "quiet",
     };
-    html! { mark class=(class) { (verdict.label(state, failing)) } }
+    html! { mark class=(class) { (report.label()) } }
 }
 
 /// The buttons for a workflow whose session is open.

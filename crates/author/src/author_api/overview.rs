@@ -1,5 +1,11 @@
 //! The page about an address: the workflows of all its accounts and vaults, with their problems first.
 
+use crate::chain::account::NewAccount;
+use crate::chain::factory::announced_factory;
+use crate::chain::index;
+use crate::trial::vaults::VaultWorkflow;
+use alloy::primitives::B256;
+use ditto_workflow::registry::REVERTS;
 use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::Address;
@@ -17,7 +23,6 @@ use crate::author_api::findings::{self, needs_attention};
 use crate::author_api::html::Text;
 use crate::author_api::layout::{self, badge, buttons, link, title};
 use crate::chain::governance;
-use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::residence::Residence;
 use crate::chain::session_id::SessionId;
@@ -28,8 +33,8 @@ use crate::model::sentence::short;
 use crate::model::state::State;
 use crate::model::tokens::Units;
 use crate::model::units::{counted, date};
-use crate::trial::assessment::{Verdict, is_untried};
-use crate::trial::listing::{self, Entry, Line, View};
+use crate::trial::assessment::{Health, Report, Scope};
+use crate::trial::listing::{self, SHOWN_AFTER_END};
 use crate::trial::vaults::{Vault, VaultRegistry, owned};
 
 /// Maximum number of accounts and vaults that are shown in full. Anybody can create accounts for an owner.
@@ -40,7 +45,9 @@ const LINKED: usize = 500;
 struct Account {
     address: Address,
     kind: String,
-    entries: Vec<Entry>,
+    reports: Vec<Report>,
+    /// The ended workflows whose sessions are still open.
+    left_open: BTreeSet<WorkflowId>,
     has_sessions: bool,
     balances: Balances,
     /// What the limits of its scripts allow.
@@ -62,6 +69,8 @@ pub(crate) async fn page(
         all_vaults = owned::active(opened).await?.into_iter().map(|(vault, _)| vault).collect();
     }
     let (mut found, is_complete) = directory.find_owned(network, owner, &all_vaults).await?;
+    let first = first_account(network, owner).await.filter(|account| !found.contains(account));
+    found.extend(first);
     let further = found.split_off(found.len().min(SHOWN));
     let mut accounts = Vec::new();
     for address in &found {
@@ -86,31 +95,48 @@ pub(crate) async fn page(
             (layout::list(further.iter().take(LINKED).map(|address| link(*address))))
         }
     };
-    let next = accounts.iter().flat_map(|account| &account.entries).filter_map(|entry| entry.line.next).min();
+    let reports = accounts.iter().flat_map(|account| &account.reports);
+    let next = reports.flat_map(|report| report.status.next(network, 1)).map(|next| next.at).min();
     // An incomplete page is outdated at once, so that reloading it continues the search.
     let outdated_at = if is_complete { next } else { Some(0) };
     Ok((layout::document("Workflows of an account", &body), outdated_at))
 }
 
+/// The address of an owner's first DittoAccount. The directory knows only accounts that have published a workflow.
+async fn first_account(network: &Network, owner: Address) -> Option<Address> {
+    // A network need not have a factory.
+    let factory = announced_factory(network).await.ok()?;
+    let module = network.contracts.validator_module;
+    let account = NewAccount { factory, owner, module, sessions: Vec::new(), salt: B256::ZERO };
+    account.address(&network.rpc, network.block.hash).await.ok()
+}
+
 async fn read_account(network: &Network, address: Address, recent: &Recent) -> anyhow::Result<Option<Account>> {
     let Network { rpc, contracts, block, .. } = network;
-    let nearby = Nearby::nothing();
-    let entries = listing::entries(network, address, &nearby, View::Page(recent)).await?;
+    let decoder = Decoder::standard();
+    let published = index::published(network, address).await?;
+    // Visitors must not be able to start dry runs, so the operator's own runs replace them.
+    let mut reports =
+        listing::reports(&Scope::new(network, &decoder), address, published, REVERTS, Some(recent)).await?;
+    let left_open =
+        listing::left_open(reports.iter().map(|one| (&one.status.found, one.status.state)), block.timestamp);
     let sessions = rpc.call(contracts.validator_module, &sessionKeysOfCall { account: address }, block.hash).await?;
-    let has_sessions =
-        !sessions.is_empty() || Residence::read(network, address).await?.old_sessions(network, address).await? > 0;
-    if entries.is_empty() && !has_sessions {
+    let residence = Residence::read(network, address).await?;
+    let has_sessions = !sessions.is_empty() || residence.old_sessions(network, address).await? > 0;
+    if reports.is_empty() && residence == Residence::Elsewhere {
         return Ok(None);
     }
     let mut purposes = BTreeMap::new();
-    for Entry { line, session_key, summary, .. } in &entries {
-        let session = SessionId { account: address, session_key: *session_key };
-        if let Some(summary) = summary.as_ref()
-            && !summary.is_certain
-            && !line.state.is_over()
-        {
-            let allowed = Allowed::read(network, session, summary.decoder.clone()).await?;
-            purposes.extend(allowed.purpose().map(|purpose| (line.workflow, purpose)));
+    for report in &mut reports {
+        let status = &report.status;
+        if let Some(summary) = report.facts.summary.as_ref().filter(|summary| !summary.is_certain) {
+            let allowed =
+                Allowed::read(network, SessionId::from(&status.found.workflow), summary.decoder.clone()).await?;
+            purposes.extend(allowed.purpose().map(|purpose| (status.found.id, purpose)));
+        }
+        let ran_lately = status.latest().is_some_and(|last| block.timestamp < last.due + SHOWN_AFTER_END);
+        if ran_lately && matches!(status.state, State::Done | State::Expired) {
+            report.summary(network, &decoder).await;
         }
     }
     let kind = match Wallet::read(rpc, address, block.hash).await? {
@@ -119,7 +145,7 @@ async fn read_account(network: &Network, address: Address, recent: &Recent) -> a
         Wallet { maker, .. } => format!("{maker:?}"),
     };
     let balances = Balances::read(network, address).await?;
-    Ok(Some(Account { address, kind, entries, has_sessions, balances, purposes }))
+    Ok(Some(Account { address, kind, reports, left_open, has_sessions, balances, purposes }))
 }
 
 fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[Diagnostic]) -> Html {
@@ -127,19 +153,19 @@ fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[Di
     let mut running = 0;
     let mut untried = 0;
     let mut all = 0;
-    for entry in accounts.iter().flat_map(|account| &account.entries) {
-        let Entry { line, diagnostics, .. } = entry;
-        all += usize::from(!line.state.is_over());
-        if line.state.goes_on() && entry.verdict.is_well() {
-            let count = if is_untried(diagnostics) { &mut untried } else { &mut running };
-            *count += 1;
-        }
-        let found = Vec::from_iter(diagnostics.iter().filter(|found| needs_attention(found, line.state)));
-        if !found.is_empty() && (!line.state.is_over() || entry.has_recent_losses(due::now())) {
-            problems.push(html! { (name(line)) ": " (findings::render(found)) });
-        }
-        if line.session_left_open {
-            problems.push(html! { (name(line)) ": it has ended, but its permission is still open. Revoke it." });
+    for account in accounts {
+        for report in &account.reports {
+            let state = report.status.state;
+            all += usize::from(!state.is_over());
+            running += usize::from(report.health() == Health::Working);
+            untried += usize::from(report.health() == Health::Untried);
+            let found = Vec::from_iter(report.findings.iter().filter(|found| needs_attention(found, state)));
+            if !found.is_empty() && (!state.is_over() || report.has_recent_losses(due::now())) {
+                problems.push(html! { (name(report)) ": " (findings::render(found)) });
+            }
+            if account.left_open.contains(&report.status.found.id) {
+                problems.push(html! { (title(&report.status.found)) ": it has ended, but its permission is still open. Revoke it below." });
+            }
         }
     }
     for vault in vaults {
@@ -147,13 +173,13 @@ fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[Di
             all += 1;
             match &workflow.hindrance {
                 Some(_) => problems
-                    .push(html! { "Workflow " (workflow.workflow) " of vault " (short(vault.vault)) ": " (findings::render(&workflow.diagnostics)) }),
+                    .push(html! { "Workflow " (workflow.workflow) " of vault " (short(vault.vault)) ": " (findings::render_checked(&workflow.diagnostics)) }),
                 None => running += 1,
             }
         }
     }
     if !warnings.is_empty() {
-        problems.push(findings::render(warnings));
+        problems.push(findings::render_checked(warnings));
     }
     html! {
         h1 { (heading(all, running, untried)) }
@@ -186,40 +212,50 @@ fn heading(all: usize, running: usize, untried: usize) -> String {
     )
 }
 
-fn name(line: &Line) -> Html {
-    html! { a href={ "/workflow/" (line.workflow) } { (title(line.workflow, line.name.as_deref())) } }
+fn name(report: &Report) -> Html {
+    html! { a href={ "/workflow/" (report.status.found.id) } { (title(&report.status.found)) } }
 }
 
 fn render_account(account: &Account) -> Html {
-    let Account { address, kind, entries, has_sessions, balances, purposes } = account;
-    let card = |entry: &Entry| card(entry, purposes.get(&entry.line.workflow).map(String::as_str));
-    let (ended, open): (Vec<&Entry>, Vec<&Entry>) =
-        entries.iter().rev().partition(|Entry { line, .. }| line.state.is_over() && !line.session_left_open);
+    let Account { address, kind, reports, left_open, has_sessions, balances, purposes } = account;
+    let card = |report: &Report| card(report, purposes.get(&report.status.found.id).map(String::as_str));
+    let is_closed = |one: &&Report| one.status.state.is_over() && !left_open.contains(&one.status.found.id);
+    let (ended, open): (Vec<&Report>, Vec<&Report>) = reports.iter().rev().partition(is_closed);
     html! {
         section {
             h2 { (kind) " " small { (link(*address)) } }
             (balances.render())
-            @for entry in open { article { (card(entry)) (buttons(*address, entry.line.workflow, entry.line.state)) } }
+            @for report in open { article { (card(report)) (buttons(*address, report.status.found.id, report.status.state)) } }
             @if !ended.is_empty() {
-                details { summary { (ended.len()) " ended or replaced" } @for entry in ended { article { (card(entry)) } } }
+                details { summary { (ended.len()) " ended or replaced" } @for report in ended { article { (card(report)) } } }
             }
             (layout::account_buttons(*address, *has_sessions))
         }
     }
 }
 
-fn card(entry: &Entry, purpose: Option<&str>) -> Html {
-    let Entry { line, summary, diagnostics, .. } = entry;
-    let unchecked =
-        diagnostics.iter().filter(|found| matches!(found.code, Code::ScriptNotRun | Code::EndpointIncomplete));
+fn card(report: &Report, purpose: Option<&str>) -> Html {
+    let runs = report.status.executed + report.status.executed_earlier;
     html! {
         div {
-            h3 { (name(line)) " " (badge(line.state, line.failing, &entry.verdict, diagnostics)) }
-            (layout::summary(summary.as_ref(), purpose, line.executed + line.executed_earlier))
-            @for note in unchecked { " " small { (findings::sentence(note)) } }
-            @for loss in entry.losses() { p.warn { (findings::sentence(loss)) } }
+            h3 { (name(report)) " " (badge(report)) }
+            (layout::summary(report.facts.summary.as_ref(), purpose, runs))
+            @for note in report.findings.iter().filter(|found| found.is_gap()) { " " small { (Text(findings::sentence(note))) } }
+            @for loss in report.findings.iter().filter(|found| found.is_loss()) { p.warn { (findings::sentence(loss)) } }
         }
     }
+}
+
+fn vault_badge(workflow: &VaultWorkflow) -> Html {
+    let is_failing = workflow.hindrance.is_some();
+    let lacks_funds =
+        workflow.diagnostics.iter().any(|found| matches!(found.code, Code::LacksFunds | Code::NoGasFunds));
+    let class = match (is_failing, lacks_funds) {
+        (true, _) => "bad",
+        (false, true) => "warn",
+        (false, false) => "good",
+    };
+    html! { mark class=(class) { (State::Active.label(is_failing)) } }
 }
 
 fn render_vault(vault: &Vault) -> Html {
@@ -233,7 +269,7 @@ fn render_vault(vault: &Vault) -> Html {
             @for workflow in &vault.workflows {
                 article {
                     div {
-                        h3 { "Workflow " (workflow.workflow) " " (badge(State::Active, workflow.hindrance.is_some(), &Verdict::Waiting, &workflow.diagnostics)) }
+                        h3 { "Workflow " (workflow.workflow) " " (vault_badge(workflow)) }
                         @match &workflow.next {
                             Some(next) => {
                                 @match (next.payee, &next.pays) {
@@ -257,16 +293,18 @@ fn render_vault(vault: &Vault) -> Html {
 
 #[cfg(test)]
 mod tests {
-    use alloy::primitives::B256;
     use ditto_workflow::history::recent::Run;
 
     use super::*;
+    use crate::chain::published::Found;
+    use crate::fixtures::{report, twice};
+    use crate::trial::assessment::{Facts, Finding};
     use crate::trial::summary::Summary;
 
     #[test]
     fn a_script_that_was_not_run_is_not_shown_as_healthy() {
-        let untried = [Code::ScriptNotRun.note("its script was not run")];
-        let shown = badge(State::Active, false, &Verdict::Waiting, &untried).into_string();
+        let standing = vec![Finding::ScriptNotRun { late_since: None }];
+        let shown = badge(&report(twice(), Facts { standing, ..Facts::default() })).into_string();
         assert!(!shown.contains("good"), "{shown}");
         assert_eq!(heading(6, 2, 3), "2 of 6 workflows are known to be running. This page cannot check 3 scripts");
     }
@@ -274,34 +312,18 @@ mod tests {
     #[test]
     fn untrusted_text_is_escaped_in_pages() {
         let evil = "<img src=x onerror=alert(1)>".to_owned();
-        let line = Line {
-            workflow: 5,
-            name: Some(evil.clone()),
-            state: State::Active,
-            code_hash: B256::ZERO,
-            triggers: vec![evil.clone()],
-            next: Some(1_700_000_000),
-            valid_until: None,
-            executed: 2,
-            executed_earlier: 0,
-            ended: None,
-            hindrances: vec![evil.clone()],
-            session_left_open: false,
-            failing: true,
+        let mut found: Found = twice();
+        found.workflow.args = serde_json::json!({ "$ditto": { "name": evil } }).to_string().into_bytes().into();
+        let facts = Facts {
+            summary: Some(Summary { sentence: evil.clone(), last: Some(evil.clone()), ..Summary::default() }),
+            standing: vec![Finding::Checked(Code::LacksFunds.error(&evil))],
+            ..Facts::default()
         };
-        let summary = Some(Summary { sentence: evil.clone(), last: Some(evil.clone()), ..Summary::default() });
-        let entries = vec![Entry {
-            verdict: Verdict::Refused { reason: Code::LacksFunds.error(&evil) },
-            line,
-            session_key: Address::ZERO,
-            diagnostics: vec![Code::LacksFunds.error(&evil)],
-            dates: Default::default(),
-            summary,
-        }];
         let account = Account {
             address: Address::ZERO,
             kind: String::new(),
-            entries,
+            reports: vec![report(found, facts)],
+            left_open: BTreeSet::new(),
             has_sessions: true,
             balances: Balances::default(),
             purposes: [(5, evil.clone())].into(),

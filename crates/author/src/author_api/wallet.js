@@ -182,7 +182,11 @@ async function act({ action, account, workflow }) {
   const { wallet, from } = await connect();
   if (!action) return location.assign(`/account/${encodeURIComponent(from)}`);
   const request = { action, account, workflow: workflow && Number(workflow), from };
-  if (await complete(wallet, request, "It moves no funds, and costs only the network fee.")) location.reload();
+  const effect =
+    action === "resume"
+      ? "If a run was missed during the pause, it is made now, and so is its payment."
+      : "It moves no funds, and costs only the network fee.";
+  if (await complete(wallet, request, effect)) location.reload();
 }
 
 for (const button of buttons) {

@@ -74,9 +74,13 @@ pub(crate) struct Execution {
     /// Whether its calls transfer tokens. Only the receipt then shows whether they paid.
     #[serde(skip)]
     pub has_transfers: bool,
+    /// The number of transfers for which the token logged nothing.
+    #[serde(skip)]
+    pub unconfirmed: usize,
 }
 
 /// Reads the EntryPoint's events of an account's operations.
+#[derive(Default)]
 pub(crate) struct Operations {
     account: Address,
     /// The outcomes, each with the log that ended its operation.
@@ -190,6 +194,7 @@ impl Operations {
             at: None,
             cost_wei: None,
             has_transfers: false,
+            unconfirmed: 0,
         };
         if let Some((log, outcome)) = found {
             execution.ended = if outcome.failure.is_none() { Ended::Succeeded } else { Ended::Reverted };

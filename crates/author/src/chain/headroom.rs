@@ -179,9 +179,17 @@ impl Headroom {
     /// Warns if nodes refuse a run's transaction at a fee that the policy allows.
     #[must_use]
     pub(crate) fn transaction_cap(&self) -> Option<Diagnostic> {
+        Some(transaction_cap(self.gas.transaction, self.capped_from()?, self.base_fee))
+    }
+
+    /// Whether default nodes refuse a run at the present fee.
+    pub(crate) fn is_above_transaction_cap(&self) -> bool {
+        self.capped_from().is_some_and(|from| self.base_fee >= from)
+    }
+
+    fn capped_from(&self) -> Option<u128> {
         let fee = u128::from(FeeCap::DEFAULT.most_fee(self.gas.transaction));
-        (self.gas.transaction > 0 && fee < self.cap)
-            .then(|| transaction_cap(self.gas.transaction, fee.saturating_sub(self.tip), self.base_fee))
+        (self.gas.transaction > 0 && fee < self.cap).then(|| fee.saturating_sub(self.tip))
     }
 }
 
@@ -197,12 +205,6 @@ pub(crate) fn transaction_cap(gas: u64, from: u128, base_fee: u128) -> Diagnosti
         grouped(gas.next_multiple_of(10_000)),
     );
     Code::TransactionFeeCap.warning(message).with("base_fee_wei", from.to_string()).with("reached", is_reached)
-}
-
-/// Whether a diagnostic says that default nodes refuse a run at the present fee.
-#[must_use]
-pub(crate) fn is_above_transaction_cap(found: &Diagnostic) -> bool {
-    found.code == Code::TransactionFeeCap && found.values.get("reached") == Some(&true.into())
 }
 
 /// Rounds a fee down to two digits.
@@ -289,7 +291,7 @@ mod tests {
             headroom(TIPPED, Some(RunGas { transaction: 10_000_000, ..SALE }), "5 ether", gwei).transaction_cap()
         };
         assert!(at(1).unwrap().message.starts_with("from a base fee of about 97 gwei"));
-        assert_eq!([96, 97].map(|gwei| is_above_transaction_cap(&at(gwei).unwrap())), [false, true]);
+        assert_eq!([96, 97].map(|gwei| at(gwei).unwrap().values["reached"] == true), [false, true]);
         assert_eq!(headroom(TIPPED, Some(SALE), "5 ether", 700).transaction_cap(), None);
     }
 }

@@ -213,18 +213,10 @@ pub(crate) struct Publication {
     pub cancelled: bool,
 }
 
-/// The account's publications, the oldest first.
-///
-/// # Errors
-/// When the endpoint does not return the registry's events.
-pub(crate) async fn published(
-    rpc: &Rpc,
-    registry: Address,
-    block: &Block,
-    first_block: u64,
-    account: Address,
-) -> anyhow::Result<Vec<Publication>> {
-    publications(rpc, registry, block, first_block, account).await
+/// The account's publications at the network's block, the oldest first.
+pub(crate) async fn published(network: &Network, account: Address) -> anyhow::Result<Vec<Publication>> {
+    let Network { rpc, contracts, block, first_block, .. } = network;
+    publications(rpc, contracts.registry, block, *first_block, account).await
 }
 
 #[cfg(test)]

@@ -1,10 +1,9 @@
-//! The status of published workflows, with their sessions, funds and executions. `list`, `status`, `watch`, `publish`
-//! and the web page for authors all use it, so that they agree.
+//! Reads published workflows with their sessions, funds and executions.
 
 use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, U256};
-use ditto_evaluator::{Code, Diagnostic, Join, Past as EvaluatedPast, last_chance, rendered, suspending_reverts};
+use ditto_evaluator::{Past as EvaluatedPast, last_chance, suspending_reverts};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_workflow::registry::due_slots::Done;
@@ -14,7 +13,6 @@ use serde::Serialize;
 use crate::chain::cache::Cache;
 use crate::chain::executions::{Ended, Execution, Operations};
 use crate::chain::grant::GrantStatus;
-use crate::chain::headroom::{GasFunds, Headroom};
 use crate::chain::history::Chains;
 use crate::chain::index::Publication;
 use crate::chain::network::Network;
@@ -22,14 +20,12 @@ use crate::chain::owed::Unfinished;
 use crate::chain::published::{self, Found, Past};
 use crate::chain::read_error::ReadError;
 use crate::chain::reverts::{self, Reverts};
-use crate::chain::run_gas::RunGas;
 use crate::chain::session_id::SessionId;
 use crate::chain::{cost, moved, recent, spent, wallet};
 use crate::model::decoder::Decoder;
 use crate::model::due;
-use crate::model::manifest::Demand;
 use crate::model::state::State;
-use crate::model::units::{counted, date};
+use crate::model::units::counted;
 
 /// The number of consecutive reverted operations after which a workflow is suspended.
 const MAX_REVERTS: usize = ditto_workflow::registry::REVERTS;
@@ -38,7 +34,6 @@ const MAX_REVERTS: usize = ditto_workflow::registry::REVERTS;
 const COUNTED: usize = 100;
 /// The number of an account's workflows that are read at the same time.
 const CONCURRENCY: usize = 8;
-const HOUR: u64 = 3_600;
 
 /// A time at which a workflow is due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -73,12 +68,12 @@ pub(crate) struct WorkflowStatus {
     pub executed_earlier: u64,
     /// The latest of those earlier executions, newest first.
     pub earlier: Vec<Execution>,
-    /// The problems that prevent it from running.
-    pub hindrances: Vec<String>,
-    /// The hindrances as diagnostics, and findings that do not prevent it from running.
-    pub diagnostics: Vec<Diagnostic>,
+    /// The executions that limit further runs. `count` and `interval` do not apply to the rest of a run.
+    pub past: Past,
     /// The successes, also of earlier versions.
     done: Done,
+    /// Whether its wallet no longer uses the account's code.
+    pub is_detached: bool,
     /// The operations of all versions that count towards no limit.
     pub uncounted: Uncounted,
     /// Its last run, if that needs further operations.
@@ -95,8 +90,6 @@ pub(crate) struct WorkflowStatus {
     pub run_wei: U256,
     /// The funds that a run needs at its start.
     pub(crate) prefund: U256,
-    /// The gas of its next run, once a dry run has measured it.
-    pub run_gas: Option<RunGas>,
     /// Its latest reverts, and the pause that they cause.
     pub reverts: Reverts,
 }
@@ -109,12 +102,15 @@ pub(crate) struct Uncounted {
 }
 
 impl WorkflowStatus {
-    /// Adds problems that prevent it from running.
-    pub(crate) fn add_hindrances(&mut self, problems: impl IntoIterator<Item = Diagnostic>) {
-        for problem in problems {
-            self.hindrances.push(problem.to_string());
-            self.diagnostics.push(problem);
-        }
+    /// A workflow that has never executed.
+    #[cfg(test)]
+    pub(crate) fn new(network: &Network, found: Found) -> Self {
+        evaluate(network, found, ExecutionHistory::default(), &Operations::default(), 0, &Decoder::default())
+    }
+
+    /// Whether this version can never run again. A revoked one can, once its session is opened.
+    pub(crate) fn is_final(&self) -> bool {
+        matches!(self.state, State::Cancelled | State::Done | State::Expired)
     }
 
     /// Checks the token transfers of its listed executions against their receipts. Views do that before they show a success.
@@ -128,13 +124,9 @@ impl WorkflowStatus {
             match moved.map(|moved| moved.unconfirmed.len()) {
                 Ok(0) => {}
                 Ok(count) => {
-                    let reason = format!("the token logged nothing for {}", counted(count, "transfer"));
-                    let message = format!("its run of {} is unconfirmed: {reason}", date(run.due));
-                    let warning = Code::Unconfirmed.warning(message).with("due", run.due).with("count", count);
-                    let remedy = "Nothing repeats that, so check the balances, and pay by hand what is missing";
-                    self.diagnostics.push(warning.remedy(Join::Sentence, remedy));
                     run.ended = Ended::Unconfirmed;
-                    run.reason = Some(reason);
+                    run.unconfirmed = count;
+                    run.reason = Some(format!("the token logged nothing for {}", counted(count, "transfer")));
                 }
                 Err(cause) => {
                     run.ended = Ended::Unknown;
@@ -142,25 +134,6 @@ impl WorkflowStatus {
                 }
             }
         }
-    }
-
-    /// Whether it should run, but does not work.
-    pub(crate) fn is_failing(&self) -> bool {
-        published::is_failing(self.state, &self.diagnostics)
-    }
-
-    /// How far the base fee can rise; `None` if it has ended, or has no policy.
-    pub(crate) fn headroom(&self, network: &Network) -> Option<Headroom> {
-        let found = &self.found;
-        if self.state.is_over() {
-            return None;
-        }
-        let policy = found.policy.as_ref()?;
-        let funds = match found.paymaster {
-            Some(paymaster) => GasFunds { deposit: paymaster.deposit_wei, balance: U256::ZERO },
-            None => GasFunds { deposit: found.deposit, balance: found.balance },
-        };
-        Some(Headroom::new(&found.for_operators(), policy, self.run_gas, funds, &found.tipped(&network.block)))
     }
 
     /// Whether its crossing can fire; `None` without one, or if its last result is unknown.
@@ -228,13 +201,6 @@ impl WorkflowStatus {
         let last = self.latest().map(|last| last.slot).max(self.uncounted.last);
         last.max(self.unfinished.map(|unfinished| unfinished.last))
     }
-
-    /// The number of runs that the account, or its paymaster, can still pay for.
-    #[must_use]
-    pub(crate) fn runs_left(&self) -> Option<U256> {
-        let prefund = self.run_gas.and_then(|gas| gas.full_prefund).unwrap_or(self.prefund);
-        (!self.run_wei.is_zero()).then(|| cost::runs(self.found.funds(), self.run_wei, prefund))
-    }
 }
 
 /// Reads a workflow, with this many of its latest executions.
@@ -266,7 +232,7 @@ pub(crate) async fn at(
     let history = ExecutionHistory::read(network, &found).await?;
     let operations = operations(network, account, std::iter::once((&found, &history)), last).await;
     let mut status = evaluate(network, found, history, &operations, last, decoder);
-    add_account_problems(network, account, std::slice::from_mut(&mut status)).await?;
+    add_wallet(network, account, std::slice::from_mut(&mut status)).await?;
     Ok(status)
 }
 
@@ -307,8 +273,7 @@ pub(crate) async fn all(
     for (found, history) in loaded {
         statuses.push(evaluate(network, found, history, &operations, last, decoder));
     }
-    futures::future::join_all(statuses.iter_mut().map(|status| status.confirm_transfers(network))).await;
-    add_account_problems(network, account, &mut statuses).await?;
+    add_wallet(network, account, &mut statuses).await?;
     Ok(statuses)
 }
 
@@ -329,46 +294,22 @@ pub(crate) async fn successes(network: &Network, status: &WorkflowStatus) -> any
     Ok(elsewhere.saturating_add(endings.filter(|ended| *ended != Ended::Reverted).count() as u64))
 }
 
-/// Adds the problems of the account's wallet and grants to those of its workflows that have not ended.
-async fn add_account_problems(network: &Network, account: Address, all: &mut [WorkflowStatus]) -> anyhow::Result<()> {
-    let has_ended = |status: &WorkflowStatus| matches!(status.state, State::Cancelled | State::Done | State::Expired);
-    let module = network.contracts.validator_module;
-    let block = network.block.hash;
-    if !all.iter().all(has_ended) && wallet::is_detached(&network.rpc, module, account, block).await? {
-        for status in all.iter_mut().filter(|status| !has_ended(status)) {
-            status.hindrances.insert(0, wallet::detached().to_string());
-            status.diagnostics.insert(0, wallet::detached());
-        }
+/// Adds the state of the account's wallet and grants to its workflows that may still run.
+async fn add_wallet(network: &Network, account: Address, all: &mut [WorkflowStatus]) -> anyhow::Result<()> {
+    let open = Vec::from_iter(all.iter_mut().filter(|status| !status.is_final()));
+    if open.is_empty() {
+        return Ok(());
     }
-    for status in all.iter_mut().filter(|status| !has_ended(status)) {
-        attribute_fee_cap(network, status).await;
-        status.grant = GrantStatus::for_workflow(network, &status.found).await?;
-        let Some(grant) = &status.grant else { continue };
-        let lost_run = || {
-            let next = status.next(network, 1).first()?.at.unsigned_abs();
-            let lost_after = |wait| grant.lost_run(network.block.timestamp, next, wait);
-            // A renewal within an hour is no problem. A run can wait longer while operators retry it, until the following
-            // one is due.
-            lost_after(HOUR)?;
-            let following = status.next(network, 2).get(1).map_or(u64::MAX, |then| then.at.unsigned_abs());
-            let retried = (status.found.options().late_hours * HOUR).min(following.saturating_sub(next));
-            lost_after(retried.saturating_sub(HOUR))
-        };
-        let problem = grant.state.problem().or_else(lost_run);
-        status.add_hindrances(problem);
+    let is_detached =
+        wallet::is_detached(&network.rpc, network.contracts.validator_module, account, network.block.hash);
+    let grants = Vec::from_iter(open.iter().map(|status| GrantStatus::for_workflow(network, &status.found)));
+    let (is_detached, grants) = futures::join!(is_detached, futures::future::try_join_all(grants));
+    let is_detached = is_detached?;
+    for (status, grant) in open.into_iter().zip(grants?) {
+        status.is_detached = is_detached;
+        status.grant = grant;
     }
     Ok(())
-}
-
-/// Says whether a follower's fee cap that is too low is its own or its curator's.
-async fn attribute_fee_cap(network: &Network, status: &mut WorkflowStatus) {
-    let Some(cap) = status.diagnostics.iter_mut().find(|found| found.code == Code::FeeCap) else { return };
-    let demand = Demand { fee_per_gas: cost::least_fee(&network.block), ..Demand::default() };
-    let before = cap.to_string();
-    *cap = published::attributed(network, &status.found, demand, cap.clone()).await;
-    if let Some(hindrance) = status.hindrances.iter_mut().find(|hindrance| **hindrance == before) {
-        *hindrance = cap.to_string();
-    }
 }
 
 /// The executions of a workflow, including replaced versions.
@@ -517,20 +458,12 @@ fn evaluate(
     let (mut executions, mut earlier): (Vec<Execution>, Vec<Execution>) = latest.into_iter().partition(own);
     executions.truncate(shown);
     earlier.truncate(shown);
-    // `count` and `interval` do not apply to the rest of a run.
     let limited = if history.unfinished.is_some() || history.may_be_unfinished {
         Past { counted: 0, last: None, ..past }
     } else {
         past
     };
     let state = found.state(limited, network.block.timestamp);
-    let mut diagnostics = found.diagnostics(network, limited);
-    let lacks_result = executions.first().or(earlier.first()).is_some_and(|last| last.ended == Ended::Unknown);
-    // The end of the interval promises a run.
-    diagnostics.retain(|found| found.code != Code::IntervalWait || (state.goes_on() && !lacks_result));
-    if state == State::Active {
-        diagnostics.extend(reverts.pause(network.block.timestamp));
-    }
     let done = Done { successes: past.counted, last: past.last };
     let prefund = found.prefund(&network.block, cost::LEAST_CALL_GAS, &[]);
     WorkflowStatus {
@@ -540,8 +473,7 @@ fn evaluate(
         executions,
         executed_earlier,
         earlier,
-        hindrances: rendered(&diagnostics),
-        diagnostics,
+        past: limited,
         done,
         uncounted: history.uncounted,
         unfinished: history.unfinished,
@@ -551,7 +483,7 @@ fn evaluate(
         grant: None,
         run_wei,
         prefund,
-        run_gas: None,
+        is_detached: false,
         reverts,
     }
 }

@@ -80,11 +80,11 @@ async fn anchor(network: &Network) -> Result<BlockNumHash, RpcError> {
 }
 
 /// The registry's events of one kind about a workflow.
-pub(super) fn of_workflow(network: &Network, event: B256, id: WorkflowId) -> LogFilter {
+pub(super) fn workflow_events(network: &Network, event: B256, id: WorkflowId) -> LogFilter {
     LogFilter::new([network.contracts.registry]).topic([event]).topic([U256::from(id).into()])
 }
 
 /// The events of these kinds about a session.
-pub(super) fn of_session(modules: &[Address], events: &[B256], account: Address, key: Address) -> LogFilter {
+pub(super) fn session_events(modules: &[Address], events: &[B256], account: Address, key: Address) -> LogFilter {
     LogFilter::new(modules.to_vec()).topic(events.to_vec()).topic([account.into_word()]).topic([key.into_word()])
 }

@@ -10,7 +10,7 @@ use ditto_chain::{Rpc, RpcError};
 use futures::future::try_join_all;
 
 use crate::chain::block::Block;
-use crate::chain::logs::{logs, of_session};
+use crate::chain::logs::{logs, session_events};
 use crate::chain::network::Network;
 use crate::chain::session_id::SessionId;
 use crate::model::limits::daily::Spending;
@@ -101,7 +101,7 @@ async fn read_counters(
     let is_orphan = |counter: &Counter| counter.spent && counter.subject.is_none();
     if counters.iter().any(is_orphan) {
         let module = contracts.validator_module;
-        let filter = of_session(&[module], &[SessionLimited::SIGNATURE_HASH], session.account, session.session_key);
+        let filter = session_events(&[module], &[SessionLimited::SIGNATURE_HASH], session.account, session.session_key);
         // If the search fails, the counters stay unexplained, which causes the warning.
         let found =
             logs(rpc, &filter, (*first_block, block.number), MAX_REQUESTS).await.map_or_default(|found| found.logs);

@@ -4,6 +4,7 @@ use alloy::primitives::{Address, U256};
 use ditto_chain::RpcError;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, CallRule, Limits, limitsOfCall};
 use ditto_evaluator::{Code, Diagnostic};
+use ditto_sandbox_api::Call;
 
 use crate::chain::network::Network;
 use crate::chain::reverts::SpentLimit;
@@ -61,11 +62,8 @@ impl Permissions {
     }
 
     /// Why the module would refuse an operation with these calls and this prefund.
-    pub(crate) fn refusal<'a>(
-        &self,
-        calls: impl Iterator<Item = (Address, U256, &'a [u8])> + Clone,
-        fee: Option<U256>,
-    ) -> Refusal {
+    pub(crate) fn refusal(&self, calls: &[Call], fee: Option<U256>) -> Refusal {
+        let calls = calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
         let budget = if self.charges_reverts { SpentLimit::BudgetWithReverts } else { SpentLimit::Budget };
         let after = |spent: &[U256]| {
             onchain::refused_in_units(&self.limits, spent, |rule, amount| self.spending(rule, amount), calls.clone())

@@ -23,7 +23,7 @@ pub(crate) async fn exact(network: &Network, id: WorkflowId) -> Result<u64, Read
 }
 
 pub(super) fn filter(network: &Network, id: WorkflowId) -> LogFilter {
-    logs::of_workflow(network, WorkflowPublished::SIGNATURE_HASH, id)
+    logs::workflow_events(network, WorkflowPublished::SIGNATURE_HASH, id)
 }
 
 /// Tries several searches, the cheapest first. The error is that of the last one.

@@ -1,11 +1,13 @@
 //! A published workflow with its session, policy and funds, and the problems that prevent it from running.
 
+use crate::model::decoder::Decoder;
+use crate::model::describe;
 use alloy::primitives::{B256, Bytes, U256};
 use anyhow::{Context, bail};
 use ditto_chain::RpcError;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
-use ditto_evaluator::{Code, Diagnostic, Join};
+use ditto_evaluator::{Diagnostic, Join};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::curated::Follow;
@@ -21,13 +23,11 @@ use crate::chain::publication_time::{exact, session_opened};
 use crate::chain::read_error::ReadError;
 use crate::chain::sponsor::Sponsor;
 use crate::chain::{cost, spent};
-use crate::model::amount::Amount;
 use crate::model::due_dates::DueDates;
 use crate::model::manifest::{Demand, FollowedPolicy};
-use crate::model::schedule;
 use crate::model::session::Opening;
 use crate::model::state::State;
-use crate::model::units::{counted, date};
+use crate::model::units::counted;
 
 /// A workflow in the registry, with its session and funds.
 #[derive(Clone, Debug)]
@@ -292,6 +292,21 @@ impl Found {
         self.session.as_ref().map(|session| Opening::of(session, now))
     }
 
+    /// Its session, unless that has ended. It may be paused.
+    pub(crate) fn open_session(&self, now: u64) -> Option<&DittoValidatorModule::Session> {
+        self.session.as_ref().filter(|session| Opening::of(session, now).goes_on())
+    }
+
+    /// When that session ends by itself, if it does.
+    pub(crate) fn session_end(&self, now: u64) -> Option<u64> {
+        self.open_session(now).map(|session| session.validUntil.to()).filter(|end| *end != 0)
+    }
+
+    /// Its triggers and limits, as text.
+    pub(crate) fn describe_triggers(&self, decoder: &Decoder) -> Vec<String> {
+        describe::with_feeds(describe::all_published(&self.workflow, decoder), &self.options())
+    }
+
     /// Its state at this time, after these executions.
     #[must_use]
     pub(crate) fn state(&self, past: Past, now: u64) -> State {
@@ -310,112 +325,6 @@ impl Found {
         }
     }
 
-    /// The findings about its state, triggers, policy and funds.
-    pub(crate) fn diagnostics(&self, network: &Network, past: Past) -> Vec<Diagnostic> {
-        let now = network.block.timestamp;
-        let mut found = Vec::from_iter(self.state_diagnostic(past, now));
-        if matches!(self.state(past, now), State::Cancelled | State::Done | State::Expired) {
-            return found;
-        }
-        if let Err(problem) = self.triggers() {
-            found.push(Code::InvalidTrigger.error(format!("it can never be due: {problem}")));
-        }
-        let published = self.workflow.triggers.iter().map(|trigger| (trigger.kind, &trigger.data[..]));
-        found.extend(schedule::never_together(published).map(|problem| Code::NeverDue.error(problem)));
-        let limit = self.limit();
-        if let Some(schedule) = network.schedule
-            && let Some(last) = past.last
-        {
-            let until = schedule.start_seconds(last).saturating_add(limit.interval_seconds);
-            if limit.interval_seconds > 0 && until > now {
-                let message = format!("it waits until {}, because of its `interval`", date(until));
-                found.push(Code::IntervalWait.note(message).with("until", until));
-            }
-        }
-        found.extend(self.policy_diagnostic(network));
-        found.extend(self.missing_funds(network));
-        found
-    }
-
-    /// Why it is not active.
-    fn state_diagnostic(&self, past: Past, now: u64) -> Option<Diagnostic> {
-        let resume = format!("`workflow resume {}` resumes it", self.id);
-        let (after, until) = self.window();
-        Some(match (self.state(past, now), self.opening(now)) {
-            (State::Active, _) => return None,
-            (State::Cancelled, _) => Code::Cancelled
-                .error("the account cancelled or replaced it")
-                .command(Join::Semicolon, "`workflow publish` makes it run again"),
-            (State::Done, _) => {
-                let earlier = match past.earlier {
-                    0 => String::new(),
-                    earlier => format!(", {earlier} of them by earlier versions"),
-                };
-                let message = format!("it executed {}{earlier}, as often as its `count` allows", times(past.counted));
-                Code::Done.note(message).with("executed", past.counted)
-            }
-            (State::Expired, _) => {
-                Code::Expired.error(format!("its time was over at {}", date(until))).with("valid_until", until)
-            }
-            (State::Revoked, Some(Opening::Ended(end))) => Code::NoSession
-                .error(format!("its session ended at {}", date(end)))
-                .with("ended", end)
-                .command(Join::Colon, "`workflow publish` opens it again"),
-            (State::Revoked, _) => Code::NoSession
-                .error("the account has no session for it (revoked?)")
-                .command(Join::Colon, "`workflow publish` opens one"),
-            (State::Paused, Some(Opening::Paused(Some(end)))) => Code::Paused
-                .error(format!("it is paused until {}", date(end)))
-                .with("until", end)
-                .command(Join::Semicolon, format!("{resume} at once")),
-            (State::Paused, _) => Code::Paused.error("it is paused").command(Join::Colon, resume),
-            (State::Waiting, _) => {
-                Code::NotBegun.note(format!("its time begins at {}", date(after))).with("valid_after", after)
-            }
-            (State::Resting, _) => Code::Suspended
-                .error("its last operations reverted, so it is suspended")
-                .command(
-                    Join::Colon,
-                    "correct the cause, and run `workflow publish`, which makes it run again even if nothing has changed",
-                )
-                .without_commands(Join::Colon, "correct the cause, and publish it again"),
-        })
-    }
-
-    fn policy_diagnostic(&self, network: &Network) -> Option<Diagnostic> {
-        let Some(policy) = &self.policy else {
-            let unreadable = Code::Policy.error("its session's policy cannot be read");
-            return self.session.is_some().then(|| unreadable.remedy(Join::Colon, "publish it again"));
-        };
-        let cap = U256::from(policy.maxFeePerGas);
-        let needed = U256::from(cost::least_fee(&network.block));
-        (cap < needed).then(|| {
-            let message = format!(
-                "its policy pays at most {} for a unit of gas, and the chain asks for {} now",
-                Amount(cap),
-                Amount(needed)
-            );
-            Code::FeeCap
-                .error(message)
-                .with("cap_wei", cap.to_string())
-                .with("needed_wei", needed.to_string())
-                .remedy(Join::Colon, "raise `policy.max_fee_per_gas`")
-        })
-    }
-
-    /// Reports that the payer cannot afford an operation.
-    fn missing_funds(&self, network: &Network) -> Option<Diagnostic> {
-        let named = self.options().paymaster;
-        if let Some((named, policy)) = named.as_ref().zip(self.policy.as_ref())
-            && let Err(breach) = policy.check_paymaster(named.address)
-        {
-            let refused = Code::Policy.error(format!("{breach} in its session's policy"));
-            return Some(refused.command(Join::Colon, "`workflow publish` adds it"));
-        }
-        let needed = self.prefund(&network.block, cost::LEAST_CALL_GAS, &[]);
-        self.lacks_prefund(network, needed)
-    }
-
     /// Reports that its payer has less than this prefund.
     pub(crate) fn lacks_prefund(&self, network: &Network, needed: U256) -> Option<Diagnostic> {
         let paymaster = self.paymaster.map(|paymaster| paymaster.address);
@@ -427,11 +336,6 @@ impl Found {
 #[must_use]
 pub(crate) fn times(number: u64) -> String {
     if number == 1 { "once".into() } else { format!("{number} times") }
-}
-
-/// Whether a workflow should run, but does not work.
-pub(crate) fn is_failing(state: State, diagnostics: &[Diagnostic]) -> bool {
-    state == State::Active && diagnostics.iter().any(Diagnostic::is_error)
 }
 
 impl Following {

@@ -28,7 +28,7 @@ use crate::model::amount::Amount;
 const WINDOW_SECONDS: u64 = 20 * 3_600;
 /// Transactions that are fetched at the same time.
 const CONCURRENCY: usize = 16;
-const UNKNOWN: &str = "cannot find out whether this was paid already; `--again` pays without checking";
+pub(crate) const UNKNOWN: &str = "cannot find out whether this was paid already; `--again` pays without checking";
 
 alloy::sol! {
     function depositTo(address account) external payable;

@@ -42,18 +42,6 @@ pub(super) fn pause_end(network: &Network, in_a_row: usize, last: Slot) -> Optio
 }
 
 impl Reverts {
-    /// Reports a pause that has not ended.
-    #[must_use]
-    pub(crate) fn pause(&self, now: u64) -> Option<Diagnostic> {
-        let end = self.pause_end.filter(|end| *end > now)?;
-        let message = format!(
-            "its last {} operations reverted, so it pauses until {}, and then tries again once its budgets allow",
-            self.in_a_row,
-            date(end)
-        );
-        Some(Code::RevertPause.error(message).with("until", end).with("reverts", self.in_a_row))
-    }
-
     /// Adds the next attempt to the report of the `spent` limit, and today's reverts if they have spent it. Other diagnostics stay
     /// as they are.
     #[must_use]
@@ -82,13 +70,6 @@ impl Reverts {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_pause_is_reported_until_its_end() {
-        let reverts = Reverts { in_a_row: 6, today: 6, pause_end: Some(120) };
-        assert!(reverts.pause(119).is_some_and(|pause| pause.message.contains("until 1970-01-01 00:02:00 UTC")));
-        assert_eq!(reverts.pause(120), None);
-    }
 
     const ONCE: Reverts = Reverts { in_a_row: 1, today: 1, pause_end: None };
 

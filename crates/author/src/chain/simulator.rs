@@ -42,6 +42,7 @@ const LIMITS_STORE: Address = address!("000000000000000000000000000000000000bEEF
 const BENEFICIARY: Address = address!("000000000000000000000000000000000000dEaD");
 
 /// The target chain at a block, with one assumed session.
+#[derive(Clone)]
 pub(crate) struct Assumed<'a> {
     pub rpc: &'a Rpc,
     pub block: &'a Block,
@@ -99,25 +100,39 @@ pub(crate) async fn open_session(
     Ok(Some(overrides))
 }
 
-impl Assumed<'_> {
-    /// Makes a call with other code at its target, and with further overrides.
-    async fn call<C: SolCall>(
-        &self,
-        to: Address,
-        code: &Bytes,
-        call: &C,
-        overrides: StateOverrides,
-    ) -> Result<C::Return, RpcError> {
-        let Block { hash, rules, .. } = *self.block;
-        let call = EthCall::function(to, call).sent_by(ditto_chain::DRY_RUN_ORIGIN).with_gas(rules.storage.trial_gas());
-        let request = Request::execute_with(&call, at(hash), &overrides.with_code(to, code));
-        self.rpc.returned::<C>(to, self.rpc.ask(request.anchored(Anchor::Hash(hash))).await)
-    }
+/// Makes a call with other code at its target, and with further overrides.
+async fn call_as<C: SolCall>(
+    rpc: &Rpc,
+    block: &Block,
+    (to, code): (Address, &Bytes),
+    call: &C,
+    overrides: StateOverrides,
+) -> Result<C::Return, RpcError> {
+    let Block { hash, rules, .. } = *block;
+    let call = EthCall::function(to, call).sent_by(ditto_chain::DRY_RUN_ORIGIN).with_gas(rules.storage.trial_gas());
+    let request = Request::execute_with(&call, at(hash), &overrides.with_code(to, code));
+    rpc.returned::<C>(to, rpc.ask(request.anchored(Anchor::Hash(hash))).await)
+}
 
-    /// The answer to a call with one question. The contracts return fewer answers when their gas runs low.
-    fn only<T>(&self, mut answers: Vec<T>) -> Result<T, RpcError> {
-        answers.pop().ok_or_else(|| RpcError::shape(self.rpc.chain(), "it gives a call too little gas for a dry run"))
-    }
+/// The answer to a call with one question. The contracts return fewer answers when their gas runs low.
+fn only<T>(rpc: &Rpc, mut answers: Vec<T>) -> Result<T, RpcError> {
+    answers.pop().ok_or_else(|| RpcError::shape(rpc.chain(), "it gives a call too little gas for a dry run"))
+}
+
+/// Has an account execute call data with this much gas.
+pub(crate) async fn meter(
+    rpc: &Rpc,
+    block: &Block,
+    entry_point: Address,
+    account: Address,
+    call_data: &Bytes,
+    gas: u64,
+) -> Result<Trial, RpcError> {
+    let execution = CallMeter::Execution { account, callData: call_data.clone(), gasCap: U256::from(gas) };
+    let call = CallMeter::meterCall { executions: vec![execution] };
+    let meter = (entry_point, &CallMeter::DEPLOYED_BYTECODE);
+    let tried = only(rpc, call_as(rpc, block, meter, &call, StateOverrides::default()).await?)?;
+    Ok(if tried.ok { Trial::Works { gas: tried.gasUsed.saturating_to() } } else { Trial::Fails(tried.reason) })
 }
 
 impl Simulator for Assumed<'_> {
@@ -127,7 +142,8 @@ impl Simulator for Assumed<'_> {
         let call = DryRun::standingCall { entryPoint: entry_point, module, questions: vec![question] };
         // The assumed limits decide whether operations end with a call that charges the budgets.
         let session = self.session.clone().unwrap_or_default();
-        let mut standing = self.only(self.call(hook, &DryRun::DEPLOYED_BYTECODE, &call, session).await?)?;
+        let mut standing =
+            only(self.rpc, call_as(self.rpc, self.block, (hook, &DryRun::DEPLOYED_BYTECODE), &call, session).await?)?;
         standing.known = true;
         standing.session.sessionKey = key;
         standing.session.validAfter = Default::default();
@@ -148,13 +164,7 @@ impl Simulator for Assumed<'_> {
     }
 
     async fn meter(&self, account: Address, call_data: &Bytes, gas: u64) -> Result<Metered, RpcError> {
-        let execution = CallMeter::Execution { account, callData: call_data.clone(), gasCap: U256::from(gas) };
-        let call = CallMeter::meterCall { executions: vec![execution] };
-        let entry_point = self.contracts.entry_point;
-        let tried =
-            self.only(self.call(entry_point, &CallMeter::DEPLOYED_BYTECODE, &call, StateOverrides::default()).await?)?;
-        let trial =
-            if tried.ok { Trial::Works { gas: tried.gasUsed.saturating_to() } } else { Trial::Fails(tried.reason) };
+        let trial = meter(self.rpc, self.block, self.contracts.entry_point, account, call_data, gas).await?;
         Ok(Metered { trial, enough_gas: None })
     }
 
@@ -163,7 +173,7 @@ impl Simulator for Assumed<'_> {
         account: Address,
         call: &ItemMeter::tryItemsCall,
     ) -> Result<Vec<ItemMeter::Outcome>, RpcError> {
-        self.call(account, &ItemMeter::DEPLOYED_BYTECODE, call, StateOverrides::default()).await
+        call_as(self.rpc, self.block, (account, &ItemMeter::DEPLOYED_BYTECODE), call, StateOverrides::default()).await
     }
 
     async fn dry_run(&self, task: &Task) -> Result<Trial, RpcError> {
@@ -177,7 +187,8 @@ impl Simulator for Assumed<'_> {
             operations: vec![DryRun::Certified::new(&domain, task)],
             beneficiary: BENEFICIARY,
         };
-        let tried = self.only(self.call(hook, &DryRun::DEPLOYED_BYTECODE, &call, session).await?)?;
+        let tried =
+            only(self.rpc, call_as(self.rpc, self.block, (hook, &DryRun::DEPLOYED_BYTECODE), &call, session).await?)?;
         Ok(if tried.ok { Trial::Works { gas: tried.gasUsed.saturating_to() } } else { Trial::Fails(tried.reason) })
     }
 }

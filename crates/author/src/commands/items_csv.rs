@@ -29,7 +29,7 @@ use crate::model::erc20::decimalsCall;
 use crate::model::tokens::decimal;
 use crate::model::units::{counted, timestamp};
 use crate::system;
-use crate::trial::losses::{Loss, Losses, RunSummary};
+use crate::trial::losses::{Loss, Losses, Lost, RunSummary};
 
 /// The number of runs to search for the file: all of them.
 pub(crate) const RUNS: usize = usize::MAX;
@@ -220,15 +220,16 @@ fn reason(rest: Outcome) -> &'static str {
 
 /// Items that cannot be named share one row without a key.
 fn rows_of_events(loss: &Loss) -> Vec<Row> {
-    let row = |key: &str, outcome| Row::new(loss.from, key, outcome, &loss.text);
+    let text = loss.to_string();
+    let row = |key: &str, outcome| Row::new(loss.from, key, outcome, &text);
     let mut rows = Vec::new();
-    if loss.is_list_of_events() {
+    if matches!(loss.what, Lost::Events { list: Some(_), .. }) {
         rows.extend(loss.items.iter().map(|key| row(key, Outcome::GivenUp.code())));
         if loss.items.is_empty() {
             rows.push(row("", Outcome::GivenUp.code()));
         }
     }
-    rows.extend(loss.events.iter().map(|key| row(key, "expired")));
+    rows.extend(loss.event_keys().iter().map(|key| row(key, "expired")));
     rows
 }
 

@@ -261,7 +261,9 @@ async fn send_plainly(
     key: &PrivateKeySigner,
     request: &OwnerCalls<'_>,
 ) -> anyhow::Result<()> {
-    let OwnerCalls { account, what, ref calls, next, .. } = *request;
+    let OwnerCalls { account, what, ref calls, next, once, .. } = *request;
+    // A plain transaction leaves no event by which a repetition could be recognised.
+    ensure!(!once || flags.dry_run, repeated::UNKNOWN);
     let sender = sender_for(network, key.clone()).await?;
     let intents = crate::send::direct::plain_intents(what, calls);
     if !flags.json {

@@ -2,17 +2,13 @@
 
 use serde::Serialize;
 
-use ditto_evaluator::Diagnostic;
 use ditto_sandbox_api::outcome::Outcome;
 
 use crate::model::units::counted;
 
-/// A report as JSON, with the diagnostics behind its strings.
-#[derive(Serialize)]
-pub(crate) struct WithDiagnostics<'a, R> {
-    #[serde(flatten)]
-    pub report: &'a R,
-    pub diagnostics: &'a [Diagnostic],
+/// Serialises an outcome as its name, such as `calls` or `nothing_to_do`.
+pub(crate) fn name<S: serde::Serializer>(outcome: &Outcome, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(outcome.kind())
 }
 
 /// The result of a run.
@@ -20,8 +16,8 @@ pub(crate) struct WithDiagnostics<'a, R> {
 pub(crate) struct Attempt {
     /// The block of the target chain at which it read.
     pub block: u64,
-    /// How the run ended, such as `calls` or `nothing_to_do`.
-    pub outcome: &'static str,
+    #[serde(serialize_with = "name")]
+    pub outcome: Outcome,
     /// The calls that it returned, as text.
     pub calls: Vec<String>,
     /// Whether operators would accept it.
@@ -42,7 +38,7 @@ pub(crate) struct Attempt {
 impl Attempt {
     /// Whether an endpoint did not answer one of the script's reads. Such a run says nothing about the script.
     pub(crate) fn has_failed_read(&self) -> bool {
-        self.outcome == Outcome::ReadFailed.kind()
+        self.outcome == Outcome::ReadFailed
     }
 
     /// A one-line summary without the problems.
@@ -52,9 +48,11 @@ impl Attempt {
             return format!("at block {}, its result is unknown, because one of its reads failed", self.block);
         }
         let came_to = match self.outcome {
-            "calls" if self.works => format!("makes {}, which works", counted(self.calls.len(), "call")),
-            "calls" => format!("returns {}, but the run would not complete", counted(self.calls.len(), "call")),
-            "nothing_to_do" => "has nothing to do".to_owned(),
+            Outcome::Calls(_) if self.works => format!("makes {}, which works", counted(self.calls.len(), "call")),
+            Outcome::Calls(_) => {
+                format!("returns {}, but the run would not complete", counted(self.calls.len(), "call"))
+            }
+            Outcome::NothingToDo => "has nothing to do".to_owned(),
             _ => "fails".to_owned(),
         };
         let when = if self.tells { "" } else { ", though it is not due" };

@@ -1,7 +1,7 @@
 //! An account's workflows, as `listWorkflows` returns them.
 
+use crate::trial::listing;
 use alloy::primitives::Address;
-use ditto_evaluator::{Code, Diagnostic, Severity};
 use ditto_sandbox_api::Call;
 use ditto_workflow::registry::options::for_script;
 use serde::Deserialize;
@@ -19,7 +19,7 @@ use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::sentence::{self, Transfer};
 use crate::model::tokens::Units;
-use crate::trial::assessment::{Memory, Scope, assess};
+use crate::trial::assessment::{Finding, Scope};
 use crate::trial::summary::Summary;
 
 /// The number of runs in a workflow's history: a year of monthly payments.
@@ -34,25 +34,23 @@ pub(super) struct Listing {
 }
 
 pub(super) async fn workflows(network: &Network, Listing { account, all }: Listing) -> anyhow::Result<Vec<Value>> {
-    let Network { rpc, contracts, block, first_block, .. } = network;
     let _cache = Cache::open(network);
     let decoder = Decoder::standard();
-    let mut published = index::published(rpc, contracts.registry, block, *first_block, account).await?;
+    let mut published = index::published(network, account).await?;
     published.retain(|publication| all || !publication.cancelled);
     let mut listed = Vec::new();
-    for mut status in inspect::all(network, account, published, HISTORY, &decoder).await? {
-        let assessment = assess(&Scope::new(network, &decoder), &status, &mut Memory::default()).await;
-        assessment.add_all_to(&mut status);
-        let mut summary = match assessment.summary {
-            Some(summary) => summary,
-            None => Summary::read(network, &status, &decoder).await,
-        };
-        let history = history(network, &status, &mut summary).await;
-        let diagnostics = for_dapp(status.diagnostics.clone());
-        let is_hindrance =
-            |found: &&Diagnostic| found.severity != Severity::Warning && found.code != Code::ScriptNotRun;
-        let hindrances: Vec<String> = diagnostics.iter().filter(is_hindrance).map(sentence).collect();
-        let unconfirmed = diagnostics.iter().filter(|found| found.code == Code::Unconfirmed).count() as u64;
+    for mut report in listing::reports(&Scope::new(network, &decoder), account, published, HISTORY, None).await? {
+        let mut summary = report.summary(network, &decoder).await;
+        let status = &report.status;
+        let history = history(network, status, &mut summary).await;
+        let diagnostics = for_dapp(report.findings.iter().map(Finding::diagnostic));
+        // A dapp that shows only the hindrances must not pass an unchecked workflow as healthy.
+        let unread = report.findings.iter().filter(|found| matches!(found, Finding::Unread(_)));
+        let hindrances = for_dapp(report.hindrances().chain(unread).map(Finding::diagnostic));
+        let hindrances = Vec::from_iter(hindrances.iter().map(sentence));
+        let unconfirmed =
+            report.findings.iter().filter(|found| matches!(found, Finding::Unconfirmed { .. })).count() as u64;
+        let renewal = report.facts.due.as_ref().and_then(|due| due.renewal);
         let found = &status.found;
         let state = status.state;
         let args = serde_json::from_str(&for_script(&String::from_utf8_lossy(&found.workflow.args)));
@@ -60,7 +58,7 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
             "id": found.id,
             "name": Some(found.options().name).filter(|name| !name.is_empty()),
             "state": state,
-            "successes": inspect::successes(network, &status).await?.saturating_sub(unconfirmed),
+            "successes": inspect::successes(network, status).await?.saturating_sub(unconfirmed),
             "args": args.ok().filter(Value::is_object).unwrap_or_else(|| json!({})),
             "codeHash": found.workflow.codeHash,
             "sessionKey": found.workflow.sessionKey,
@@ -68,11 +66,11 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
             "validUntil": found.window().1,
             "description": summary.sentence,
             "payments": payments(if summary.is_certain { &summary.calls } else { &[] }, &summary.decoder.units),
-            "next": next(network, &status, assessment.renewal),
-            "assessment": assessment.verdict.for_dapp(),
+            "next": next(network, status, renewal),
+            "assessment": report.verdict.clone().for_dapp(),
             "history": history,
-            "runsLeft": status.runs_left().map(|runs| runs.saturating_to::<u32>()),
-            "failing": status.is_failing(),
+            "runsLeft": report.runs_left().map(|runs| runs.saturating_to::<u32>()),
+            "failing": report.is_failing(),
             "hindrances": hindrances,
             "diagnostics": diagnostics,
             "grant": status.grant.as_ref().map(grant),

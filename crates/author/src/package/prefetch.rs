@@ -110,8 +110,8 @@ pub(super) fn publication<'a>(network: &'a Network, manifest: &Manifest, lookup:
 
 /// The previous version with its history, and the workflows that may do the same.
 async fn earlier_versions(network: &Network, account: Address, key: Address) -> anyhow::Result<()> {
-    let Network { rpc, contracts, block, first_block, .. } = network;
-    let all = index::published(rpc, contracts.registry, block, *first_block, account).await?;
+    let contracts = &network.contracts;
+    let all = index::published(network, account).await?;
     let mut reads = Vec::new();
     for other in all.iter().rev().filter(|other| !other.cancelled).take(twins::MAX_CANDIDATES) {
         reads.push(read(onchain::with_session(network, other)));

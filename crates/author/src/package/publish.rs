@@ -33,8 +33,8 @@ use crate::send::onchain::Lookup;
 use crate::send::plan::{self, Choices, Inputs, Plan};
 use crate::send::preparation::{AccountState, Review};
 use crate::send::{gas_limit, risks};
-use crate::trial::call_check::{self, RunContext};
-use crate::trial::evaluation::{self, Case, Subject};
+use crate::trial::calls::{self, Extent};
+use crate::trial::evaluation::{Case, Subject};
 use crate::trial::hazards;
 
 #[derive(Deserialize)]
@@ -280,47 +280,24 @@ async fn try_triggers(network: &Network, project: &Project, decoder: &mut Decode
 
 /// Tries the declared calls. Only the command line has a sandbox for scripts.
 async fn dry_run(network: &Network, project: &Project, decoder: &mut Decoder) -> anyhow::Result<Findings> {
-    let Network { rpc, block, .. } = network;
     let manifest = &project.manifest;
-    let mut warnings = Vec::new();
     let Some(declared) = &project.declared else {
         let message = "the script was not run, so its calls are not checked for risks";
         return Ok(Findings { warnings: vec![Code::NotTried.note(message)], gas: None });
     };
-    let context = RunContext { rpc, block, seconds: block.timestamp.saturating_add(block.rules.pin_lag) };
     let policy = publication::policy(manifest)?;
-    let evaluated = match Subject::unpublished(manifest, 1, block) {
-        Some(subject) => {
-            let case = Case {
-                contracts: manifest.contracts(),
-                schedule: manifest.network,
-                subject: &subject,
-                policy: &policy,
-                context: &context,
-            };
-            let evaluation = case.evaluate_steps(&declared.calls);
-            // If the evaluation fails, `check_calls` warns that the operation is unchecked.
-            futures::join!(
-                evaluation,
-                prefetch::read(call_check::check(manifest, &declared.calls, None, &policy, decoder, &context))
-            )
-            .0
-            .unwrap_or_default()
-        }
-        None => None,
-    };
-    let checked =
-        evaluation::check_calls(manifest, &declared.calls, evaluated.as_ref(), &policy, decoder, &context).await;
+    let case = Case::new(network, manifest, &policy);
+    let subject = Subject::unpublished(project, 1, &network.block);
+    let mut for_prefetch = decoder.clone();
+    // If the evaluation fails, a finding says that the operation is unchecked.
+    let ((checked, _), ()) = futures::join!(
+        case.check_steps(subject, &declared.calls, Extent::Effects, decoder),
+        prefetch::read(case.check(&declared.calls, None, Extent::Effects, &mut for_prefetch))
+    );
     let own = hazards::echo::own_events(manifest, &declared.calls, &checked.events, decoder);
-    warnings.extend(hazards::echo::warning(manifest, &own, decoder));
-    warnings.extend(call_check::refusal_warning(
-        manifest,
-        checked.refusal,
-        None,
-        Some((&checked.policy, &checked.trial)),
-        false,
-    ));
-    warnings.extend(checked.failed_check.as_deref().map(call_check::failed_check));
-    let gas = evaluated.and_then(|evaluated| evaluated.run_gas(block, None));
-    Ok(Findings { warnings: [warnings, checked.warnings].concat(), gas })
+    let mut warnings = Vec::from_iter(hazards::echo::warning(manifest, &own, decoder));
+    warnings.extend(checked.refusal_warning(manifest, false));
+    warnings.extend(checked.failed_request.map(calls::failed_check));
+    warnings.extend(checked.findings);
+    Ok(Findings { warnings, gas: checked.gas })
 }

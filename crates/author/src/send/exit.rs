@@ -286,8 +286,7 @@ impl Exit {
 
 /// All of the account's publications, and the addresses that they name.
 async fn workflows(network: &Network, account: Address) -> anyhow::Result<(Vec<Publication>, Vec<Address>)> {
-    let Network { rpc, contracts, block, first_block, .. } = network;
-    let publications = index::published(rpc, contracts.registry, block, *first_block, account).await?;
+    let publications = index::published(network, account).await?;
     let named = assets::named(network, account, &publications).await?;
     Ok((publications, named))
 }

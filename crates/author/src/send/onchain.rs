@@ -71,7 +71,7 @@ pub(crate) struct Lookup {
 /// # Errors
 /// When the endpoint does not respond, or the contracts or the account are not as expected.
 pub(crate) async fn read(network: &Network, lookup: &Lookup) -> anyhow::Result<OnChain> {
-    let Network { rpc, contracts, block, first_block, .. } = network;
+    let Network { rpc, contracts, block, .. } = network;
     let Lookup { account, session_key, .. } = *lookup;
     let check_deployed = async |(what, address)| {
         let code = wallet::code(rpc, address, block.hash).await?;
@@ -97,9 +97,7 @@ pub(crate) async fn read(network: &Network, lookup: &Lookup) -> anyhow::Result<O
         rpc.call(module, &limits, block.hash).err_into(),
         daily_budgets::contract(rpc, module, block.hash).err_into(),
         cost::funds(rpc, entry_point, block.hash, account).err_into(),
-        async {
-            if lookup.is_new { Ok(Vec::new()) } else { published(rpc, registry, block, *first_block, account).await }
-        }
+        async { if lookup.is_new { Ok(Vec::new()) } else { published(network, account).await } }
     )?;
     let (in_session, mut others): (Vec<_>, Vec<_>) =
         publications.into_iter().partition(|publication| publication.workflow.sessionKey == session_key);

@@ -20,7 +20,7 @@ pub(crate) async fn session_to_remove(
     account: Address,
     decoder: &Decoder,
 ) -> anyhow::Result<Option<Address>> {
-    let Network { rpc, contracts, block, first_block, flags, .. } = network;
+    let Network { rpc, contracts, block, flags, .. } = network;
     let module = contracts.validator_module;
     let keys = rpc.call(module, &sessionKeysOfCall { account }, block.hash).await?;
     let capacity: usize = rpc.call(module, &MAX_SESSIONSCall {}, block.hash).await?.saturating_to();
@@ -32,8 +32,7 @@ pub(crate) async fn session_to_remove(
     if let Some(ended) = sessions.iter().find(|session| !Opening::of(session, block.timestamp).goes_on()) {
         return Ok(Some(ended.sessionKey));
     }
-    let mut publications =
-        crate::chain::index::published(rpc, contracts.registry, block, *first_block, account).await?;
+    let mut publications = crate::chain::index::published(network, account).await?;
     publications.retain(|publication| keys.contains(&publication.workflow.sessionKey));
     let candidates: Vec<Address> = publications.iter().map(|publication| publication.workflow.sessionKey).collect();
     publications.retain(|publication| !publication.cancelled);

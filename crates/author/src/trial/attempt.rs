@@ -3,14 +3,15 @@
 //!
 //! A workflow can look healthy although each of its runs is refused. This detects it before the next run.
 
+use crate::trial::calls::CheckedCalls;
+use ditto_evaluator::Diagnostic;
+use ditto_sandbox_api::Call;
 use std::path::PathBuf;
 
-use alloy::primitives::{U256, keccak256};
+use alloy::primitives::keccak256;
 use anyhow::bail;
-use ditto_chain::RpcError;
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::limitsOfCall;
-use ditto_evaluator::{Built, Code, Join, Severity, rendered};
+use ditto_evaluator::{Code, Join, Severity, rendered};
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_system::Untrusted;
 use ditto_workflow::curated::Follow;
@@ -21,7 +22,7 @@ use serde_json::json;
 
 use crate::chain::feeds::FeedFlags;
 use crate::chain::network::Network;
-use crate::chain::nodes::{self, At};
+use crate::chain::nodes::{self, At, RpcFlag};
 use crate::chain::permissions::{Permissions, Refusal};
 use crate::chain::published::{self, Found};
 use crate::chain::session_id::SessionId;
@@ -32,35 +33,42 @@ use crate::model::outcome::Attempt;
 use crate::model::project::Project;
 use crate::model::restored::{policy, text_or_calls};
 use crate::trial::ScriptRunner;
-use crate::trial::assessment::{Attempted, ScriptRun};
-use crate::trial::dry_run::DryRun;
+use crate::trial::assessment::{Attempted, ScriptRun, Scripts};
 use crate::trial::evaluation::Subject;
 use crate::trial::notes::Notes;
-use crate::trial::report::RunReport;
 use crate::trial::simulation::{Published, RunOptions, simulate_with};
-
-/// A dry run's warnings that the run would not begin, or not finish. They do not prevent a publication, because the author
-/// may still remove the cause.
-const STOPS_RUN: [Code; 5] = [Code::NoGasFunds, Code::LacksFunds, Code::RunLimit, Code::Reverts, Code::TooLarge];
 
 /// [`dry_run`] with the signature that assessments need.
 pub(crate) fn for_assessment(run: ScriptRun<'_>) -> BoxFuture<'_, anyhow::Result<Attempted>> {
     Box::pin(dry_run(run))
 }
 
+/// Runs scripts with these endpoints of other chains.
+pub(crate) fn scripts(nodes: &[RpcFlag]) -> Scripts<'_> {
+    Scripts { run: for_assessment, nodes }
+}
+
 /// Runs the workflow as of now, or as of a slot of the last minutes, with the events and items of a due run.
 ///
 /// # Errors
 /// When no run was possible: no endpoint of a chain answers, or the published policy is invalid.
-pub(super) async fn dry_run(run: ScriptRun<'_>) -> anyhow::Result<Attempted> {
+pub(crate) async fn dry_run(run: ScriptRun<'_>) -> anyhow::Result<Attempted> {
     let ScriptRun { network, found, code, .. } = run;
-    let is_follower = keccak256(code) != found.workflow.codeHash;
-    let followed = if is_follower { published::followed_policy(network, found).await? } else { None };
+    let followed = followed_policy(network, found, code).await?;
     Box::pin(dry_run_with_policy(run, followed)).await
 }
 
+/// A follower's two policies. Only a follower runs other code than it has published.
+pub(crate) async fn followed_policy(
+    network: &Network,
+    found: &Found,
+    code: &[u8],
+) -> anyhow::Result<Option<FollowedPolicy>> {
+    if keccak256(code) == found.workflow.codeHash { Ok(None) } else { published::followed_policy(network, found).await }
+}
+
 /// As [`dry_run`], with a follower's two policies.
-pub(super) async fn dry_run_with_policy(
+pub(crate) async fn dry_run_with_policy(
     run: ScriptRun<'_>,
     followed: Option<FollowedPolicy>,
 ) -> anyhow::Result<Attempted> {
@@ -76,18 +84,16 @@ pub(super) async fn dry_run_with_policy(
     let feeds = FeedFlags { values: Vec::new(), operator: network.operator.clone() };
     // Programs read the calls of `status --json`.
     let options = RunOptions { id: found.id, slot, feeds, json: true, ..RunOptions::default() };
-    let limits = limitsOfCall { account: found.workflow.account, sessionKey: found.workflow.sessionKey };
-    let limits = network.rpc.call(network.contracts.validator_module, &limits, network.block.hash).await?;
     let is_owed = owed.is_some();
-    let subject = Subject { workflow: found.for_operators().into(), limits, owed: owed.unwrap_or_default() };
-    let has_begun = subject.has_begun();
+    let subject = Subject::published(network, found, &project, owed.unwrap_or_default()).await?;
+    let has_begun = subject.owed.has_begun();
     let has_events = !subject.owed.logs.is_empty();
     let has_more_events = subject.owed.part;
     let published = Some(Published { subject, is_owed, at: At::Hash(network.block.hash) });
-    let run = simulate_with::<ScriptRunner>(&project, &options, &Notes::default(), published).await?;
-    let mut problems = run.problems();
-    let DryRun { mut report, mut warnings, items, operation, gas, mut is_incomplete, .. } = run;
-    if report.outcome == Outcome::ReadFailed.kind()
+    let mut report = simulate_with::<ScriptRunner>(&project, &options, &Notes::default(), published).await?;
+    let mut problems = report.problems();
+    let mut warnings = std::mem::take(&mut report.warnings);
+    if report.outcome == Outcome::ReadFailed
         && let Some(failed) = &report.problem
     {
         problems = vec![
@@ -95,13 +101,12 @@ pub(super) async fn dry_run_with_policy(
                 .error(Untrusted(&failed.message).multiline())
                 .remedy(Join::Sentence, Untrusted(&failed.advice).multiline()),
         ];
-        is_incomplete = true;
+        report.is_incomplete = true;
     }
     // The assessment reports these once for the workflow.
     warnings.retain(|warning| !matches!(warning.code, Code::NeedsEdition | Code::WaitNotChosen));
-    let stops = warnings.extract_if(.., |warning| STOPS_RUN.contains(&warning.code));
-    problems.extend(stops.map(|stop| stop.with_severity(Severity::Error)));
-    if report.outcome == "unsupported_chain" && project.manifest.chains.len() < named_chains {
+    problems.extend(take_stops(&mut warnings));
+    if matches!(report.outcome, Outcome::UnsupportedChain { .. }) && project.manifest.chains.len() < named_chains {
         bail!("it reads a chain without a known endpoint: name one with `--rpc CHAIN=URL`");
     }
     let triggers = found.triggers().unwrap_or_default();
@@ -119,21 +124,25 @@ pub(super) async fn dry_run_with_policy(
         }
     }
     // The session's limits apply to single operations, so they do not explain the refusal of a list.
-    let is_refused_list = !items.is_empty() && operation.is_none() && !problems.is_empty();
+    let is_refused_list = !report.items.is_empty() && report.checked.operation.is_none() && !problems.is_empty();
     let refused = if is_refused_list {
         Refusal::default()
     } else {
-        check_session(network, found, &project.code, &report, operation.as_deref()).await?
+        let mut decoder = Decoder::standard();
+        decoder.learn_code(&project.code);
+        let permissions = Permissions::read(network, SessionId::from(&found.workflow), decoder).await?;
+        let calls = if let Outcome::Calls(calls) = &report.outcome { &calls[..] } else { &[] };
+        session_refusal(&permissions, network, found, calls, &report.checked)
     };
-    let renews = report.good() && refused.today.is_some() && refused.on_any_day.is_none();
+    let renews = report.is_accepted() && refused.today.is_some() && refused.on_any_day.is_none();
     let spent = refused.spent;
     problems.extend(refused.today);
     let target = report.blocks.iter().find(|pin| pin.chain == network.rpc.chain());
     let attempt = Attempt {
         block: target.map_or(0, |pin| pin.block.number),
-        outcome: report.outcome,
+        outcome: report.outcome.clone(),
         calls: report.calls.iter().map(crate::trial::report::in_words).collect(),
-        works: report.good() && problems.is_empty(),
+        works: report.is_accepted() && problems.is_empty(),
         problems: rendered(&problems),
         // A feed's current value may be handled already.
         tells: (conclusive || is_owed) && found.options().feed_triggers.is_empty(),
@@ -141,22 +150,29 @@ pub(super) async fn dry_run_with_policy(
         watching: report.watching.iter().map(|line| Untrusted(&line).multiline()).collect(),
         has_broken_condition: report.triggers.iter().any(|trigger| trigger.is_broken),
     };
-    let run_wei = report.cost.map(|cost| cost.run_wei);
     let drops_events = has_events && (report.discards || has_more_events);
-    let is_empty = report.outcome == Outcome::NothingToDo.kind() && !drops_events;
     Ok(Attempted {
         attempt,
         problems,
         warnings,
         renews,
         spent,
-        items,
+        items: report.items,
         has_begun,
-        run_wei,
-        gas,
-        is_incomplete,
-        is_empty,
+        run_wei: report.checked.cost.map(|cost| cost.run_wei),
+        gas: report.checked.gas,
+        is_incomplete: report.is_incomplete,
+        is_empty: report.outcome == Outcome::NothingToDo && !drops_events,
     })
+}
+
+/// Takes the warnings that a run would not begin, or not finish, as errors. They do not prevent a publication, because the
+/// author may still remove the cause.
+pub(crate) fn take_stops(warnings: &mut Vec<Diagnostic>) -> impl Iterator<Item = Diagnostic> {
+    let stops = [Code::NoGasFunds, Code::LacksFunds, Code::RunLimit, Code::Reverts, Code::TooLarge];
+    warnings
+        .extract_if(.., move |warning| stops.contains(&warning.code))
+        .map(|stop| stop.with_severity(Severity::Error))
 }
 
 /// The published terms of a workflow that follows a curator, as a manifest's table.
@@ -171,25 +187,20 @@ async fn read_follow_table(network: &Network, found: &Found) -> anyhow::Result<O
     }))
 }
 
-/// Checks the next operation, or else the run's calls, against today's spending and the session's limits.
-async fn check_session(
+/// Checks the next operation against today's spending, which an assumed session leaves out. Without one, the calls explain
+/// the evaluator's refusal in the limits' own terms.
+pub(crate) fn session_refusal(
+    permissions: &Permissions,
     network: &Network,
     found: &Found,
-    code: &str,
-    report: &RunReport,
-    operation: Option<&Built>,
-) -> Result<Refusal, RpcError> {
-    let mut decoder = Decoder::standard();
-    decoder.learn_code(code);
-    let permissions = Permissions::read(network, SessionId::from(&found.workflow), decoder).await?;
-    if let Some(built) = operation {
-        let calls = built.calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
-        return Ok(permissions.refusal(calls, Some(cost::lone_prefund(built))));
+    calls: &[Call],
+    checked: &CheckedCalls,
+) -> Refusal {
+    if let Some(built) = &checked.operation {
+        return permissions.refusal(&built.calls, Some(cost::lone_prefund(built)));
     }
-    // This explains a refusal of the evaluator in the limits' own terms.
-    let gas = report.trial.as_ref().and_then(|trial| trial.gas);
-    let fee = gas.map(|gas| found.prefund(&network.block, gas, &[]));
-    Ok(permissions.refusal(report.calls.iter().map(|call| (call.to, call.value, &call.data[..])), fee))
+    let gas = checked.trial.as_ref().and_then(|trial| trial.gas);
+    permissions.refusal(calls, gas.map(|gas| found.prefund(&network.block, gas, &[])))
 }
 
 /// Reconstructs the project that the author's directory would contain.

@@ -1,76 +1,121 @@
-//! A dry run's report, with its diagnostics.
+//! The result of a dry run.
 
-use ditto_evaluator::{Built, Code, Diagnostic, Item, Join};
+use alloy::primitives::B256;
+use ditto_evaluator::{Code, Diagnostic, Item};
+use ditto_sandbox_api::limits::Limits;
+use ditto_sandbox_api::outcome::Outcome;
 use ditto_system::Untrusted;
+use serde::Serialize;
 
-use crate::chain::run_gas::RunGas;
-use crate::model::manifest::Refuser;
-use crate::trial::report::RunReport;
+use crate::chain::holding::Holding;
+use crate::chain::saved_state::StateChange;
+use crate::model::manifest::Manifest;
+use crate::model::outcome;
+use crate::trial::calls::{self, CheckedCalls};
+use crate::trial::report::{CallReport, ChainBlock, Problem, ReadReport, Used};
 
+/// The result of a run.
+#[derive(Debug, Serialize)]
 pub(crate) struct DryRun {
-    pub report: RunReport,
-    /// The report's warnings and mistakes.
+    pub workflow: String,
+    /// keccak256 of the code that ran, or of the declared calls in their published form.
+    pub code_hash: B256,
+    /// Whether the calls are declared, so that no script ran.
+    pub declared: bool,
+    /// The engine that ran it. Operators with another engine produce other proofs.
+    pub engine_id: B256,
+    /// The blocks at which the chains were read.
+    pub blocks: Vec<ChainBlock>,
+    /// `ctx.slot`; 0 when the manifest has no `[network]`.
+    pub slot: u64,
+    /// `ctx.timestamp`.
+    pub timestamp_ms: u64,
+    #[serde(serialize_with = "outcome::name")]
+    pub outcome: Outcome,
+    /// Whether a run with nothing to do discards its events.
+    pub discards: bool,
+    /// The state before and after the run, if the workflow keeps one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub state: Option<StateChange>,
+    /// The problem and its fix, if the run failed.
+    pub problem: Option<Problem>,
+    /// The calls that the run returned.
+    pub calls: Vec<CallReport>,
+    /// The reads, in the order of the requests.
+    pub reads: Vec<ReadReport>,
+    /// The lines that the run logged.
+    pub logs: Vec<String>,
+    /// Resources that the run used.
+    pub used: Used,
+    /// Limits on these resources.
+    pub limits: Limits,
+    /// The limits that the chain enforces for the workflow's session, as text.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub session_limits: Vec<String>,
+    #[serde(flatten)]
+    pub checked: CheckedCalls,
+    /// Whether each trigger holds now.
+    pub triggers: Vec<Holding>,
+    /// How operators watch it while it is idle, as text.
+    pub watching: Vec<String>,
+    /// What operators would execute, but is probably unintended. An error is a definite mistake, which `publish` refuses.
+    #[serde(skip)]
     pub warnings: Vec<Diagnostic>,
-    /// Why operators would refuse the run, unless the report is good.
-    pub refusal: Code,
-    /// Whose policy refuses a follower's run.
-    pub refuser: Option<Refuser>,
     /// The open items, if the script returned a list.
+    #[serde(skip)]
     pub items: Vec<Item>,
-    /// The run's next operation, if the evaluator has built one.
-    pub operation: Option<Box<Built>>,
-    pub gas: Option<RunGas>,
     /// Whether the machine or an endpoint has left a part of the result unknown.
+    #[serde(skip)]
     pub is_incomplete: bool,
     /// The error that has prevented a check for risks.
+    #[serde(skip)]
     pub failed_check: Option<String>,
 }
 
 impl DryRun {
-    pub(super) fn add_warning(&mut self, warning: Diagnostic) {
-        self.report.warnings.push(warning.to_string());
-        self.warnings.push(warning);
+    /// Whether operators would send its first operation.
+    pub(crate) fn is_accepted(&self) -> bool {
+        self.problem.is_none() && self.checked.problems.is_empty()
     }
 
-    /// Whether a limit on the run's total stops its list before the end.
-    pub(crate) fn reaches_limit(&self) -> bool {
-        self.warnings.iter().any(|warning| warning.code == Code::RunLimit)
+    pub(crate) fn has_warning(&self, code: Code) -> bool {
+        self.warnings.iter().any(|warning| warning.code == code)
+    }
+
+    pub(crate) fn mistakes(&self) -> impl Iterator<Item = &Diagnostic> {
+        self.warnings.iter().filter(|warning| warning.is_error())
     }
 
     /// The reasons for which operators would not execute the run.
     pub(crate) fn problems(&self) -> Vec<Diagnostic> {
-        let mut problems = Vec::new();
-        if let Some(problem) = &self.report.problem {
+        let failure = self.problem.as_ref().map(|problem| {
             let message = Untrusted(&problem.message).multiline();
-            problems.push(match problem.line {
+            match problem.line {
                 Some(line) => {
                     Code::ScriptFails.error(format!("a run fails in line {line}: {message}")).with("line", line)
                 }
                 None => Code::ScriptFails.error(format!("a run fails: {message}")),
-            });
-        }
-        let breach = self.report.policy.as_ref().and_then(|verdict| verdict.breach.as_deref());
-        if let Some(breach) = breach {
-            let refused =
-                self.refusal.error(format!("the policy refuses a run's calls: {}", Untrusted(&breach).multiline()));
-            let remedy = "Correct [policy] in the manifest, and publish";
-            problems.push(match self.refuser {
-                None => refused.remedy(Join::Line, remedy),
-                Some(Refuser::Follower) => Refuser::Follower.tag(refused).remedy(Join::Line, remedy),
-                Some(refuser) => refuser.tag(refused),
-            });
-        }
-        if let Some(trial) = self.report.trial.as_ref().filter(|trial| trial.works == Some(false)) {
-            let code = if breach.is_some() { Code::Reverts } else { self.refusal };
-            problems.push(code.error(Untrusted(&trial.explanation).multiline()));
-        }
-        problems
+            }
+        });
+        failure.into_iter().chain(self.checked.problems.iter().cloned()).collect()
+    }
+
+    fn all_warnings(&self) -> impl Iterator<Item = Diagnostic> {
+        let broken = self.triggers.iter().filter(|trigger| trigger.is_broken).map(Holding::as_warning);
+        self.warnings.iter().cloned().chain(broken)
     }
 
     /// The problems and the warnings, for JSON.
     pub(crate) fn diagnostics(&self) -> Vec<Diagnostic> {
-        let broken =
-            self.report.triggers.iter().filter(|trigger| trigger.is_broken).map(|trigger| trigger.as_warning());
-        self.problems().into_iter().chain(self.warnings.iter().cloned()).chain(broken).collect()
+        self.problems().into_iter().chain(self.all_warnings()).collect()
+    }
+
+    /// What an author should know before publishing.
+    pub(crate) fn before_publishing(&self, manifest: &Manifest) -> Vec<Diagnostic> {
+        let refusal = match &self.problem {
+            Some(problem) => Some(calls::refusal_warning(manifest, Code::ScriptFails, &problem.message, false)),
+            None => self.checked.refusal_warning(manifest, !self.items.is_empty()),
+        };
+        self.all_warnings().chain(self.failed_check.as_ref().map(calls::failed_check)).chain(refusal).collect()
     }
 }

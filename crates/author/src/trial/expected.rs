@@ -10,7 +10,6 @@ use ditto_workflow::policy::account;
 use crate::chain::block::Block;
 use crate::chain::cost;
 use crate::chain::feeds::FeedFlags;
-use crate::chain::holding::Holding;
 use crate::chain::rehearsal::Change;
 use crate::chain::run_gas::RunGas;
 use crate::chain::sponsor::Sponsor;
@@ -19,12 +18,13 @@ use crate::model::tokens::Unit;
 use crate::trial::dry_run::DryRun;
 use crate::trial::notes::Notes;
 use crate::trial::recipients::{self, Received};
-use crate::trial::report::{CallReport, Cost};
+use crate::trial::report::CallReport;
 use crate::trial::runner::Runner;
 use crate::trial::simulation::{RunOptions, simulate};
-use crate::trial::{call_check, hazards};
+use crate::trial::{calls, hazards};
 
 /// The expected result of a run.
+#[derive(Default)]
 pub(crate) struct Expected {
     /// Its typical cost for the account, in wei.
     pub run_wei: U256,
@@ -56,6 +56,25 @@ pub(crate) struct Effects {
 }
 
 impl Expected {
+    /// The cost that is assumed until one is measured.
+    fn for_small_call(project: &Project, block: &Block) -> Self {
+        let manifest = &project.manifest;
+        let data = project.declared.as_ref().map(|declared| account::execute(&declared.calls));
+        let data = data.as_ref().map(|data| &data[..]);
+        let paymaster = manifest.paymaster.as_ref();
+        let max_fee = manifest.policy.max_fee_per_gas.0.saturating_to();
+        Self {
+            run_wei: cost::run_cost(
+                &cost::tipped(block, manifest),
+                cost::LEAST_CALL_GAS,
+                data.unwrap_or_default(),
+                paymaster,
+            ),
+            most_wei: cost::max_run_cost(block, manifest.policy.max_call_gas, max_fee, data, paymaster),
+            ..Self::default()
+        }
+    }
+
     /// The gas that a run pays for.
     #[must_use]
     pub(crate) fn charged_gas(&self, block: &Block) -> u64 {
@@ -72,28 +91,19 @@ pub(crate) async fn estimate<R: Runner>(
     resets_state: bool,
 ) -> Expected {
     let options = RunOptions { id: 1, feeds, state: resets_state.then(|| "null".to_owned()), ..RunOptions::default() };
-    let units = BTreeMap::new();
-    let mut gas = None;
-    let mut watching = Vec::new();
-    let mut effects = Effects::default();
-    let (cost, changes, warnings) = match simulate::<R>(project, &options, &Notes::default()).await {
-        Ok(DryRun { report, mut warnings, refusal, items, gas: measured, operation, failed_check, .. }) => {
-            warnings.extend(failed_check.as_deref().map(call_check::failed_check));
-            gas = measured;
-            watching = report.watching;
-            warnings.extend(report.triggers.iter().filter(|held| held.is_broken).map(Holding::as_warning));
-            let problem = report.problem.map(|problem| problem.message);
-            let checked = report.policy.as_ref().zip(report.trial.as_ref());
-            warnings.extend(call_check::refusal_warning(
-                &project.manifest,
-                refusal,
-                problem,
-                checked,
-                !items.is_empty(),
-            ));
-            let is_partial = operation.is_some_and(|built| built.calls.len() < report.calls.len());
-            effects = Effects { calls: report.calls, received: recipients::net_gains(&report.events), is_partial };
-            (report.cost, report.changes, warnings)
+    let mut expected = Expected::for_small_call(project, block);
+    match simulate::<R>(project, &options, &Notes::default()).await {
+        Ok(run) => {
+            expected.warnings = run.before_publishing(&project.manifest);
+            let DryRun { checked, calls, watching, .. } = run;
+            if let Some(cost) = checked.cost {
+                expected.run_wei = cost.run_wei;
+                expected.most_wei = cost.most_wei;
+                expected.sponsor = cost.paymaster;
+            }
+            let is_partial = checked.operation.is_some_and(|built| built.calls.len() < calls.len());
+            let effects = Effects { calls, received: recipients::net_gains(&checked.events), is_partial };
+            Expected { gas: checked.gas, changes: checked.changes, watching, effects, ..expected }
         }
         Err(error) => {
             let cause = with_causes(&error);
@@ -102,37 +112,11 @@ pub(crate) async fn estimate<R: Runner>(
                 Code::NotTried
                     .warning(format!("the result of a run is unknown, because no dry run was possible: {cause}"))
             } else {
-                call_check::failed_check(&cause)
+                calls::failed_check(&cause)
             }];
             let declared = project.declared.as_ref().map(|declared| hazards::approvals::unlimited(&declared.calls));
             warnings.extend(Code::ApprovalRemains.warnings(declared.unwrap_or_default()));
-            (None, Vec::new(), warnings)
+            Expected { warnings, ..expected }
         }
-    };
-    if let Some(cost) = cost {
-        let Cost { run_wei, most_wei, paymaster: sponsor, .. } = cost;
-        return Expected { run_wei, most_wei, gas, sponsor, changes, units, warnings, watching, effects };
-    }
-    // Without a measured cost, assume that of a small call.
-    let data = project.declared.as_ref().map(|declared| account::execute(&declared.calls));
-    let data = data.as_ref().map(|data| &data[..]);
-    let policy = &project.manifest.policy;
-    let paymaster = project.manifest.paymaster.as_ref();
-    let max_fee = policy.max_fee_per_gas.0.saturating_to();
-    Expected {
-        run_wei: cost::run_cost(
-            &cost::tipped(block, &project.manifest),
-            cost::LEAST_CALL_GAS,
-            data.unwrap_or_default(),
-            paymaster,
-        ),
-        most_wei: cost::max_run_cost(block, policy.max_call_gas, max_fee, data, paymaster),
-        gas,
-        sponsor: None,
-        changes,
-        units,
-        warnings,
-        watching,
-        effects,
     }
 }

@@ -6,11 +6,12 @@ use crate::chain::block::Block;
 use crate::chain::history::Chains;
 use crate::chain::network::Network;
 use crate::chain::{nodes, versions};
-use crate::model::manifest::Manifest;
+use crate::model::project::Project;
 use crate::trial::evaluation::Subject;
 
 /// The published version's id, and the manifest's workflow with that run's handled keys and spending.
-pub(super) async fn subject(manifest: &Manifest, block: Block) -> anyhow::Result<Option<(WorkflowId, Subject)>> {
+pub(super) async fn subject(project: &Project, block: Block) -> anyhow::Result<Option<(WorkflowId, Subject)>> {
+    let manifest = &project.manifest;
     let Some(account) = manifest.account else { return Ok(None) };
     let Some(contracts) = manifest.contracts() else { return Ok(None) };
     if manifest.network.is_none() {
@@ -33,12 +34,12 @@ pub(super) async fn subject(manifest: &Manifest, block: Block) -> anyhow::Result
     let Some(found) = versions::current(&network, account, manifest.session_key(account)).await? else {
         return Ok(None);
     };
-    let Some(subject) = Subject::unpublished(manifest, found.id, &block) else { return Ok(None) };
+    let Some(subject) = Subject::unpublished(project, found.id, &block) else { return Ok(None) };
     let Some(chains) = Chains::open(&network, &found).await? else { return Ok(None) };
     if !subject.workflow.events().map(|(_, event)| event).eq(chains.workflow.events().map(|(_, event)| event)) {
         return Ok(None);
     }
     let chains = chains.with_sources(&[]).await.map_err(|cause| cause.context("a trigger's chain does not answer"))?;
     let continued = chains.owed().await?.map(|owed| Subject { owed, ..subject });
-    Ok(continued.filter(Subject::has_begun).map(|subject| (found.id, subject)))
+    Ok(continued.filter(|subject| subject.owed.has_begun()).map(|subject| (found.id, subject)))
 }

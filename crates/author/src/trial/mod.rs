@@ -3,7 +3,7 @@
 pub(crate) mod assessment;
 pub(crate) mod attempt;
 pub(crate) mod bad_address;
-pub(crate) mod call_check;
+pub(crate) mod calls;
 pub(crate) mod compile;
 mod curated_calls;
 pub(crate) mod dry_run;
@@ -23,9 +23,8 @@ pub(crate) mod log_notes;
 pub(crate) mod losses;
 pub(crate) mod notes;
 pub(crate) mod open_items;
-pub(crate) mod operation;
 pub(crate) mod overdue;
-mod payer;
+pub(crate) mod payer;
 pub(crate) mod policy_check;
 #[cfg(not(target_family = "wasm"))]
 mod read_recorder;

@@ -3,6 +3,7 @@
 //! The script runs on the state at the time of the run, or else on the present state. If it returns a different number
 //! of items, or with `--no-run`, only their number is known. Of a run that never began, the chain has no trace at all.
 
+use ditto_sandbox_api::outcome::Outcome as RunOutcome;
 use std::ops::ControlFlow;
 use std::time::Duration;
 
@@ -20,13 +21,12 @@ use crate::chain::history::Chains;
 use crate::chain::items::nonces::Nonces;
 use crate::chain::items::{Ledger, Outcome, Run, Stage};
 use crate::chain::network::Network;
-use crate::chain::nodes::RpcFlag;
 use crate::chain::published::{self, Found};
 use crate::chain::read_error::brief_cause;
 use crate::chain::versions;
 use crate::model::units::{counted, date};
 use crate::system;
-use crate::trial::assessment::{Attempted, ScriptRun};
+use crate::trial::assessment::{Attempted, RunScript, ScriptRun, Scripts};
 use crate::trial::attempt;
 
 /// Most keys in a message.
@@ -35,8 +35,8 @@ const MAX_NAMED: usize = 10;
 const PATIENCE: Duration = Duration::from_secs(10);
 
 /// A list that was not finished.
-#[derive(Debug)]
-pub(super) struct OpenList {
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct OpenList {
     /// The last operation that handled some of its items.
     pub last: Occurrence,
     /// The events for which the script returned it.
@@ -63,8 +63,8 @@ pub(crate) enum Unnamed {
 pub(crate) type Naming = Result<OpenItems, Unnamed>;
 
 /// A script's dry run. Fails if the script did not get an answer to a read.
-async fn complete_run(run: ScriptRun<'_>) -> anyhow::Result<Attempted> {
-    let tried = attempt::dry_run(run).await?;
+async fn complete_run(script: RunScript, run: ScriptRun<'_>) -> anyhow::Result<Attempted> {
+    let tried = script(run).await?;
     anyhow::ensure!(!tried.attempt.has_failed_read(), "{}", tried.attempt.problems.join("; "));
     Ok(tried)
 }
@@ -76,8 +76,9 @@ pub(crate) async fn present_keys(network: &Network, found: &Found) -> anyhow::Re
     let code = published::code(network, version).await?;
     let run = ScriptRun { network, nodes: &[], found: version, code: &code, slot: None, owed: None };
     let tried = attempt::dry_run(run).await?;
-    let outcome = tried.attempt.outcome;
-    anyhow::ensure!(matches!(outcome, "calls" | "nothing_to_do"), "its dry run ended with `{outcome}`");
+    let outcome = &tried.attempt.outcome;
+    let has_finished = matches!(outcome, RunOutcome::Calls(_) | RunOutcome::NothingToDo);
+    anyhow::ensure!(has_finished, "its dry run ended with `{}`", outcome.kind());
     Ok(tried.keys())
 }
 
@@ -87,7 +88,7 @@ pub(crate) async fn name(
     found: &Found,
     nonces: Nonces,
     run: &mut Run,
-    nodes: &[RpcFlag],
+    scripts: Scripts<'_>,
 ) -> anyhow::Result<Naming> {
     if run.unnamed == 0 || run.stage == Stage::Handled {
         return Ok(Err(Unnamed::NotReturned));
@@ -95,7 +96,7 @@ pub(crate) async fn name(
     let Some(last) = run.last else { return Ok(Err(Unnamed::NotReturned)) };
     let Some(chains) = Chains::open(network, found).await? else { return Ok(Err(Unnamed::NotReturned)) };
     let list = OpenList { last, events: Vec::new(), open: run.unnamed };
-    let named = Box::pin(list.items(network, &chains, nodes)).await;
+    let named = Box::pin(list.items(network, &chains, scripts)).await;
     if let Ok(named) = &named {
         run.name(network, nonces, named.list.clone()).await?;
     }
@@ -113,21 +114,30 @@ pub(crate) enum Missed {
 
 impl Missed {
     /// Repeats the run on the state of its due time. Fails if the endpoint has pruned that.
-    pub(crate) async fn at_due_time(network: &Network, run: &Run, nodes: &[RpcFlag]) -> anyhow::Result<Self> {
+    pub(crate) async fn at_due_time(network: &Network, run: &Run, scripts: Scripts<'_>) -> anyhow::Result<Self> {
         let pace = network.pace().context("the network's slots are unknown")?;
-        let tried = Self::dry_run(network, run, nodes, Some(pace.slot_from(run.due))).await?;
+        let tried = Self::dry_run(network, run, scripts, Some(pace.slot_from(run.due))).await?;
         Ok(if tried.attempt.tells { Self::from(tried) } else { Self::Nothing })
     }
 
     /// What the run's script would do now, whatever its conditions say.
-    pub(crate) async fn at_present(network: &Network, run: &Run, nodes: &[RpcFlag]) -> anyhow::Result<Self> {
-        Self::dry_run(network, run, nodes, None).await.map(Self::from)
+    pub(crate) async fn at_present(network: &Network, run: &Run, scripts: Scripts<'_>) -> anyhow::Result<Self> {
+        Self::dry_run(network, run, scripts, None).await.map(Self::from)
     }
 
-    async fn dry_run(network: &Network, run: &Run, nodes: &[RpcFlag], slot: Option<Slot>) -> anyhow::Result<Attempted> {
+    async fn dry_run(
+        network: &Network,
+        run: &Run,
+        scripts: Scripts<'_>,
+        slot: Option<Slot>,
+    ) -> anyhow::Result<Attempted> {
         let version = published::read(network, run.version).await?;
         let code = published::code(network, &version).await?;
-        Box::pin(complete_run(ScriptRun { network, nodes, found: &version, code: &code, slot, owed: None })).await
+        Box::pin(complete_run(
+            scripts.run,
+            ScriptRun { network, nodes: scripts.nodes, found: &version, code: &code, slot, owed: None },
+        ))
+        .await
     }
 }
 
@@ -213,7 +223,7 @@ async fn open_runs(network: &Network, found: &Found) -> anyhow::Result<OpenRuns>
     let mut failure = None;
     for run in &mut runs {
         if run.is_open() {
-            if let Err(failed @ Unnamed::Failed(_)) = name(network, found, nonces, run, &[]).await? {
+            if let Err(failed @ Unnamed::Failed(_)) = name(network, found, nonces, run, attempt::scripts(&[])).await? {
                 failure = Some(failed);
             }
         } else {
@@ -234,12 +244,12 @@ async fn items_for_owed_events(network: &Network, found: &Found) -> anyhow::Resu
     let Some(owed) = chains.owed().await? else { return Ok(None) };
     let code = published::code(network, found).await?;
     let script = ScriptRun { network, nodes: &[], found, code: &code, slot: None, owed: Some(owed) };
-    Ok(Some(complete_run(script).await?.items))
+    Ok(Some(complete_run(attempt::for_assessment, script).await?.items))
 }
 
 impl OpenList {
     /// Fails unless the script returns as many open items as the chain has recorded. Views then give only their number.
-    pub(super) async fn items(&self, network: &Network, chains: &Chains<'_>, nodes: &[RpcFlag]) -> Naming {
+    pub(super) async fn items(&self, network: &Network, chains: &Chains<'_>, scripts: Scripts<'_>) -> Naming {
         let progress = self.progress(chains).await?;
         let owed = Owed { logs: self.events[..].into(), progress: Some(progress.into()), ..Owed::default() };
         // An edit may have changed the list since.
@@ -247,8 +257,15 @@ impl OpenList {
         let code = published::code(network, &version).await?;
         let mut unnamed = Unnamed::NotReturned;
         for slot in [Some(self.last.slot), None] {
-            let run = ScriptRun { network, nodes, found: &version, code: &code, slot, owed: Some(owed.clone()) };
-            match complete_run(run).await {
+            let run = ScriptRun {
+                network,
+                nodes: scripts.nodes,
+                found: &version,
+                code: &code,
+                slot,
+                owed: Some(owed.clone()),
+            };
+            match complete_run(scripts.run, run).await {
                 Ok(tried) if tried.items.len() as u64 == self.open => {
                     return Ok(OpenItems { list: tried.items, is_from_present: slot.is_none() });
                 }

@@ -17,6 +17,7 @@ pub(crate) fn patience(network: &Network) -> u64 {
 }
 
 /// An owed run that has waited too long.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Overdue {
     /// Its due time, or that of its last operation if it has begun, in Unix seconds.
     pub since: u64,

@@ -1,7 +1,9 @@
 //! Checks whether an account's balances cover its payments.
 
+use crate::model::grant::Grant;
 use alloy::primitives::{Address, B256, U256};
 use ditto_chain::{Rpc, RpcError, at};
+use ditto_sandbox_api::Call;
 
 use crate::chain::grant::GrantStatus;
 use crate::chain::inspect::WorkflowStatus;
@@ -12,7 +14,7 @@ use crate::model::sentence::{self, Payments};
 use crate::model::tokens::Units;
 
 /// An account at a block.
-pub(super) struct Payer<'a> {
+pub(crate) struct Payer<'a> {
     pub rpc: &'a Rpc,
     pub block: B256,
     pub account: Address,
@@ -23,8 +25,25 @@ pub(super) struct Payer<'a> {
 }
 
 impl<'a> Payer<'a> {
+    /// An account whose gas is checked elsewhere.
+    pub(crate) fn without_gas(rpc: &'a Rpc, block: B256, account: Address) -> Self {
+        Self { rpc, block, account, for_gas: U256::ZERO, grant: None }
+    }
+
+    /// What the account lacks for these calls, if they are plain payments that include a token. It is unknown for calls that
+    /// draw on a grant which the payer lacks.
+    pub(crate) async fn lacks_tokens(&self, calls: &[Call]) -> Result<Option<String>, RpcError> {
+        let needs_grant = self.grant.is_none() && calls.iter().any(|call| Grant::redeemed_by(call).is_some());
+        match Payments::from_calls(calls) {
+            Some(payments) if !needs_grant && payments.sums.keys().any(Option::is_some) => {
+                self.shortfall(&payments, &units(self.rpc, self.block, &payments).await).await
+            }
+            _ => Ok(None),
+        }
+    }
+
     /// The account of a published workflow.
-    pub(super) fn new(network: &'a Network, status: &'a WorkflowStatus) -> Self {
+    pub(crate) fn new(network: &'a Network, status: &'a WorkflowStatus) -> Self {
         let found = &status.found;
         Self {
             rpc: &network.rpc,
@@ -37,7 +56,7 @@ impl<'a> Payer<'a> {
 
     /// Describes the first payment that the account cannot make, and what it has. Fails if a balance is unknown, and the
     /// others suffice.
-    pub(super) async fn shortfall(&self, payments: &Payments, units: &Units) -> Result<Option<String>, RpcError> {
+    pub(crate) async fn shortfall(&self, payments: &Payments, units: &Units) -> Result<Option<String>, RpcError> {
         let Self { rpc, block, account, for_gas, grant } = *self;
         let mut outcome = Ok(None);
         for (token, needed) in &payments.sums {
@@ -73,4 +92,11 @@ impl<'a> Payer<'a> {
         }
         outcome
     }
+}
+
+/// The units of the paid tokens. Messages need them also where the calls are reported in raw units.
+pub(crate) async fn units(rpc: &Rpc, block: B256, payments: &Payments) -> Units {
+    let mut units = Units::on(rpc.chain());
+    units.learn(rpc, block, Vec::from_iter(payments.sums.keys().flatten().copied())).await;
+    units
 }

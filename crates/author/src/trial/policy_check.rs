@@ -76,7 +76,7 @@ pub(crate) fn limit_breaches(manifest: &Manifest, calls: &[Call], decoder: &Deco
 }
 
 /// Checks the policy's caps on gas and fee, once those are known.
-pub(crate) fn caps(verdict: &mut Verdict, policy: &Policy, gas: Option<u64>, least_fee: u128) {
+pub(crate) fn caps(verdict: &mut Verdict, policy: &Policy, gas: u64, least_fee: u128) {
     let mut refuse = |breach: String, fix: String| {
         let joined = |old: Option<String>, new: String| Some(old.map_or(new.clone(), |old| format!("{old}\n{new}")));
         verdict.allowed = false;
@@ -84,7 +84,7 @@ pub(crate) fn caps(verdict: &mut Verdict, policy: &Policy, gas: Option<u64>, lea
         // A table's keys must precede the tables that follow it.
         verdict.fix = Some(verdict.fix.take().map_or(fix.clone(), |old| format!("{fix}\n{old}")));
     };
-    if let Some(gas) = gas.filter(|gas| u128::from(*gas) > policy.maxCallGas) {
+    if u128::from(gas) > policy.maxCallGas {
         let suggested = gas.saturating_add(gas / 5).div_ceil(10_000).saturating_mul(10_000);
         let breach = Breach::Gas { gas, cap: policy.maxCallGas };
         refuse(breach.to_string(), format!("# in [policy]\nmax_call_gas = {suggested}"));
@@ -105,7 +105,7 @@ pub(crate) fn caps(verdict: &mut Verdict, policy: &Policy, gas: Option<u64>, lea
 }
 
 /// A breach, with the name of the function if that is known.
-pub(super) fn in_words(breach: &Breach, decoder: &Decoder) -> String {
+pub(crate) fn in_words(breach: &Breach, decoder: &Decoder) -> String {
     match breach {
         Breach::NotAllowed { index, target, selector } if !selector.is_zero() => {
             format!("call {index}: no rule allows {} on {target}", function_name(*selector, decoder))
@@ -168,9 +168,9 @@ mod tests {
         let allowed = publication::policy(&manifest).unwrap();
         let good = || Verdict { allowed: true, breach: None, fix: None };
         let mut verdict = good();
-        caps(&mut verdict, &allowed, Some(500_000), 100_000_000_000);
+        caps(&mut verdict, &allowed, 500_000, 100_000_000_000);
         assert!(verdict.allowed);
-        caps(&mut verdict, &allowed, Some(500_001), 100_000_000_001);
+        caps(&mut verdict, &allowed, 500_001, 100_000_000_001);
         assert!(!verdict.allowed);
         let fix = verdict.fix.unwrap();
         assert!(fix.contains("max_call_gas = 610000") && fix.contains("max_fee_per_gas = \"1001 gwei\""), "{fix}");

@@ -1,82 +1,19 @@
-//! The result of a run, as `run --json` prints it.
+//! The parts of a dry run's result, as `run --json` prints them.
 
 use std::ops::Range;
 
 use alloy::primitives::{Address, B256, Bytes, Log, U256};
-use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_sandbox_api::{Event, ReadAnswer};
 use serde::Serialize;
 use serde_json::Value;
 
 use crate::chain::block::Block;
-use crate::chain::holding::Holding;
-use crate::chain::rehearsal::Change;
-pub(crate) use crate::chain::saved_state::StateChange;
 use crate::chain::sponsor::Sponsor;
 use crate::model::amount::Amount;
 use crate::model::decoder::{Decoder, bytes as hex};
 use crate::model::units::digits;
 use crate::trial::recorder::RecordedRead;
-
-/// The result of a run.
-#[derive(Debug, Serialize)]
-pub(crate) struct RunReport {
-    pub workflow: String,
-    /// keccak256 of the code that ran, or of the declared calls in their published form.
-    pub code_hash: B256,
-    /// Whether the calls are declared, so that no script ran.
-    pub declared: bool,
-    /// The engine that ran it. Operators with another engine produce other proofs.
-    pub engine_id: B256,
-    /// The blocks at which the chains were read.
-    pub blocks: Vec<ChainBlock>,
-    /// `ctx.slot`; 0 when the manifest has no `[network]`.
-    pub slot: u64,
-    /// `ctx.timestamp`.
-    pub timestamp_ms: u64,
-    /// Name of the outcome, such as `calls`, `nothing_to_do`, `timed_out`.
-    pub outcome: &'static str,
-    /// Whether a run with nothing to do discards its events.
-    pub discards: bool,
-    /// The state before and after the run, if the workflow keeps one.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub state: Option<StateChange>,
-    /// The problem and its fix, if the run failed.
-    pub problem: Option<Problem>,
-    /// The calls that the run returned.
-    pub calls: Vec<CallReport>,
-    /// The reads, in the order of the requests.
-    pub reads: Vec<ReadReport>,
-    /// The lines that the run logged.
-    pub logs: Vec<String>,
-    /// Resources that the run used.
-    pub used: Used,
-    /// Limits on these resources.
-    pub limits: Limits,
-    /// The limits that the chain enforces for the workflow's session, as text.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub session_limits: Vec<String>,
-    /// Whether the policy and the session's limits allow the calls.
-    pub policy: Option<Verdict>,
-    /// Whether the calls succeed on the chain.
-    pub trial: Option<Trial>,
-    /// Logs that the calls emitted in the dry run.
-    pub events: Vec<EventReport>,
-    /// The account's balance changes.
-    pub changes: Vec<Change>,
-    /// The cost of a run, and its payer.
-    pub cost: Option<Cost>,
-    /// Whether each trigger holds now.
-    pub triggers: Vec<Holding>,
-    /// How operators watch it while it is idle, as text.
-    pub watching: Vec<String>,
-    /// Warnings: behaviour that operators would execute but that is probably unintended.
-    pub warnings: Vec<String>,
-    /// The subset that are definite mistakes: `publish` rejects the workflow.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub mistakes: Vec<String>,
-}
 
 /// A chain and the block at which it was read.
 #[derive(Debug, Serialize)]
@@ -210,7 +147,7 @@ pub(crate) struct Verdict {
 }
 
 /// Result of trying the calls on the chain.
-#[derive(Debug, Serialize)]
+#[derive(Clone, Debug, Serialize)]
 pub(crate) struct Trial {
     /// Whether the calls succeed; `None` when they could not be tried.
     pub works: Option<bool>,
@@ -236,16 +173,6 @@ pub(crate) struct Failed {
     /// Whether the reason originates in this call, instead of being bubbled up from the next one.
     #[serde(skip)]
     pub is_own: bool,
-}
-
-impl RunReport {
-    /// Whether operators would continue with this result.
-    #[must_use]
-    pub(crate) fn good(&self) -> bool {
-        self.problem.is_none()
-            && self.policy.as_ref().is_none_or(|verdict| verdict.allowed)
-            && self.trial.as_ref().is_none_or(|trial| trial.works != Some(false))
-    }
 }
 
 /// The calls of an outcome.

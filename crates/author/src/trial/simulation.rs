@@ -12,7 +12,7 @@ use anyhow::bail;
 use clap::Args;
 use ditto_chain::{Rpc, RpcError};
 use ditto_core::address::parse_address;
-use ditto_evaluator::{Code, Diagnostic, Item, LONGEST_WAIT_DAYS, List, rendered, waits_long};
+use ditto_evaluator::{Code, Diagnostic, Evaluation, Item, LONGEST_WAIT_DAYS, List, waits_long};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
@@ -33,13 +33,13 @@ use crate::model::project::Project;
 use crate::model::tokens::Units;
 use crate::model::{limits, publication, wait};
 use crate::system::compile_module;
-use crate::trial::call_check::RunContext;
+use crate::trial::calls::{CheckedCalls, Extent};
 use crate::trial::dry_run::DryRun;
-use crate::trial::evaluation::{self, Case, Subject};
-use crate::trial::explain::{Facts, explain};
+use crate::trial::evaluation::{self, Case, Session, Subject};
+use crate::trial::explain::{Explanation, Facts, explain};
 use crate::trial::notes::Notes;
 use crate::trial::recorder::RecordedRun;
-use crate::trial::report::{self, ChainBlock, Problem, RunReport, Used};
+use crate::trial::report::{self, ChainBlock, Problem, Used};
 use crate::trial::runner::Runner;
 use crate::trial::{hazards, in_progress};
 
@@ -96,20 +96,20 @@ pub(crate) async fn simulate<R: Runner>(
     if fresh.items.is_empty() || options.slot.is_some() || !options.block.is_empty() {
         return Ok(fresh);
     }
-    let block = fresh.report.blocks.iter().find(|pin| pin.chain == manifest.target_chain).map(|pin| pin.block);
+    let block = fresh.blocks.iter().find(|pin| pin.chain == manifest.target_chain).map(|pin| pin.block);
     let Some(block) = block else { return Ok(fresh) };
-    match Box::pin(in_progress::subject(manifest, block)).await {
+    match Box::pin(in_progress::subject(project, block)).await {
         Ok(Some((id, subject))) => {
             let published = Published { subject, is_owed: true, at: At::Hash(block.hash) };
             let mut rest = Box::pin(simulate_with::<R>(project, options, notes, Some(published))).await?;
             let message = format!("the dry run covers only the open items of workflow {id}'s run in progress");
-            rest.add_warning(Code::EditTakesOver.note(message).with("workflow", id));
+            rest.warnings.push(Code::EditTakesOver.note(message).with("workflow", id));
             return Ok(rest);
         }
         Ok(None) => {}
         Err(error) => {
             let message = format!("the dry run covers the whole list, although a run may be in progress: {error}");
-            fresh.add_warning(Code::EndpointIncomplete.warning(message));
+            fresh.warnings.push(Code::EndpointIncomplete.warning(message));
         }
     }
     Ok(fresh)
@@ -139,7 +139,7 @@ pub(crate) async fn simulate_with<R: Runner>(
     let mut decoder = Decoder::gather(manifest, &project.code);
     let policy = publication::policy_in_force(manifest)?;
 
-    if let Some(failed) = compile_failure::<R>(project, &decoder, notes, &Limits::default()) {
+    if let Some(failed) = compile_failure::<R>(project, &decoder, notes) {
         return Ok(failed);
     }
     let mut chains = nodes::connect(manifest).await?;
@@ -159,33 +159,22 @@ pub(crate) async fn simulate_with<R: Runner>(
     let (subject, events) = subject_and_events(project, published, options.id, &chains, &blocks, &pins).await;
     let handled = subject.as_ref().and_then(|subject| subject.owed.progress.as_ref()?.handled_keys());
     let script = Sandboxed { project, options, pinned: &pinned, pins: &pins, runner: &runner, handled };
-    let mut recorded = match &project.declared {
-        Some(declared) => RecordedRun::without_run(Outcome::Calls(declared.calls.clone())),
-        None => script.with_whole_list(events).await?,
-    };
-    let context = RunContext { rpc, block, seconds: pinned.seconds };
-    let evaluated = match &subject {
+    let mut recorded = script.with_whole_list(events).await?;
+    let contracts = manifest.contracts().filter(|_| unsupported != Some(Unsupported::Contracts));
+    let case = Case { manifest, policy: &policy, rpc, block, seconds: pinned.seconds, contracts };
+    let longest_wait = subject.as_ref().and_then(longest_wait);
+    let evaluated = match subject {
         Some(subject) if recorded.report.outcome != Outcome::NothingToDo => {
-            let case = Case {
-                contracts: manifest.contracts().filter(|_| unsupported != Some(Unsupported::Contracts)),
-                schedule: manifest.network,
-                subject,
-                policy: &policy,
-                context: &context,
-            };
-            match &project.declared {
-                Some(declared) => case.evaluate_steps(&declared.calls).await,
-                None => case.evaluate_script(&script, recorded.report.outcome.clone()).await,
-            }
+            case.evaluate(subject, Session::Assumed, &script, recorded.report.outcome.clone()).await
         }
         _ => Ok(None),
     };
-    let mut failed_check = failed_check(&recorded.report.outcome, evaluated.as_ref().err());
-    // `check_calls` warns that the operation is unchecked, and the dry run counts as incomplete.
-    let evaluated = evaluated.unwrap_or_default();
+    let failed_check = failed_check(&recorded.report.outcome, evaluated.as_ref().err());
+    // The check of the calls warns that the operation is unchecked, and the dry run counts as incomplete.
+    let evaluated = evaluated.unwrap_or_default().filter(|one| !matches!(one.evaluation, Evaluation::Trouble(_)));
     let needs_no_operation =
         matches!(recorded.report.outcome, Outcome::NothingToDo | Outcome::TimedOut | Outcome::OutOfMemory);
-    let mut is_incomplete = (evaluated.is_none() || block.rules.lacks_prices) && !needs_no_operation;
+    let is_incomplete = (evaluated.is_none() || block.rules.lacks_prices) && !needs_no_operation;
     let returned = show_plain_calls(&mut recorded.report.outcome, evaluated.as_ref());
     let state = state.map(|before| StateChange::extract(manifest, &before, &mut recorded.report.outcome));
     // The sandbox reports `return "discard"` as a run without calls.
@@ -197,22 +186,16 @@ pub(crate) async fn simulate_with<R: Runner>(
         decoder.units = Units::on(manifest.target_chain);
         learn_units(manifest, &mut decoder.units, &recorded, &chains, &blocks).await;
     }
-    let mut described = describe_run::<R>(project, &recorded, &pinned, &decoder, notes, &Limits::default());
-    described.triggers = holding::triggers(manifest, &chains, &blocks, pinned.slot, &decoder).await;
-    described.watching = wait::in_words(&wait::workflow(manifest), manifest.target_chain);
-    described.watching.extend(runner.watching(manifest, &recorded, &blocks).await);
-    described.watching.extend(subject.as_ref().and_then(longest_wait));
-    described.discards = discards;
-    described.state = state;
-    let mut refusal = Code::ScriptFails;
-    let mut refuser = None;
+    let mut run = describe_run::<R>(project, &recorded, &pinned, &decoder, notes);
+    run.triggers = holding::triggers(manifest, &chains, &blocks, pinned.slot, &decoder).await;
+    run.watching = wait::in_words(&wait::workflow(manifest), manifest.target_chain);
+    run.watching.extend(runner.watching(manifest, &recorded, &blocks).await);
+    run.watching.extend(longest_wait);
     warnings.extend(static_warnings::<R>(project, &chains, &blocks).await);
     if let Outcome::Calls(calls) = &recorded.report.outcome {
         let returned = returned.as_ref().unwrap_or(calls);
-        let mut checked =
-            evaluation::check_calls(manifest, returned, evaluated.as_ref(), &policy, &mut decoder, &context).await;
-        refuser = checked.attribute(manifest, calls, block);
-        let own = hazards::echo::own_events(manifest, calls, &checked.events, &decoder);
+        run.checked = Box::pin(case.check(returned, evaluated.as_ref(), Extent::Effects, &mut decoder)).await;
+        let own = hazards::echo::own_events(manifest, calls, &run.checked.events, &decoder);
         if !own.is_empty() && (project.declared.is_some() || script.reacts_to(&own, block).await?) {
             warnings.extend(hazards::echo::warning(manifest, &own, &decoder));
         }
@@ -220,23 +203,17 @@ pub(crate) async fn simulate_with<R: Runner>(
             let unprotected = hazards::swaps::check_calls(calls, &recorded.reads, &decoder);
             warnings.extend(Code::SwapWithoutMinimum.warnings(unprotected));
         }
-        warnings.extend(checked.warnings);
-        refusal = checked.refusal;
-        is_incomplete |= checked.is_incomplete;
-        failed_check = failed_check.or(checked.failed_check);
-        described.policy = Some(checked.policy);
-        described.trial = Some(checked.trial);
-        described.cost = checked.cost;
-        described.events = checked.events;
-        described.changes = checked.changes;
+        warnings.append(&mut run.checked.findings);
     }
-    described.warnings = rendered(&warnings);
-    described.mistakes = rendered(warnings.iter().filter(|warning| warning.is_error()));
-    let run_wei = described.cost.as_ref().map(|cost| cost.run_wei);
-    let gas = evaluated.as_ref().and_then(|evaluated| evaluated.run_gas(block, run_wei));
-    let operation = evaluated.and_then(|evaluated| evaluated.operation().cloned().map(Box::new));
-    let items = list_items(returned.as_deref());
-    Ok(DryRun { report: described, warnings, refusal, refuser, items, operation, gas, is_incomplete, failed_check })
+    Ok(DryRun {
+        discards,
+        state,
+        warnings,
+        items: list_items(returned.as_deref()),
+        is_incomplete: is_incomplete || run.checked.is_incomplete,
+        failed_check: failed_check.or(run.checked.failed_request.as_ref().map(ToString::to_string)),
+        ..run
+    })
 }
 
 /// The error that hides the risks of a run with this outcome. `unevaluated` is the evaluator's.
@@ -269,30 +246,14 @@ async fn find_unsupported(manifest: &Manifest, rpc: &Rpc, block: &Block) -> Resu
     Unsupported::find(rpc, &contracts, block).await
 }
 
-/// The report for code that does not compile, which needs no endpoint.
-fn compile_failure<R: Runner>(project: &Project, decoder: &Decoder, notes: &Notes, limits: &Limits) -> Option<DryRun> {
+/// The result for code that does not compile, which needs no endpoint.
+fn compile_failure<R: Runner>(project: &Project, decoder: &Decoder, notes: &Notes) -> Option<DryRun> {
+    let limits = Limits::default();
     if project.declared.is_some() || project.code.len() > limits.code_bytes as usize {
         return None;
     }
     let outcome = compile_module(&project.code, limits.code_nesting).err()?;
-    Some(DryRun {
-        report: describe_run::<R>(
-            project,
-            &RecordedRun::without_run(outcome),
-            &Pinned::default(),
-            decoder,
-            notes,
-            limits,
-        ),
-        warnings: Vec::new(),
-        refusal: Code::ScriptFails,
-        refuser: None,
-        items: Vec::new(),
-        operation: None,
-        gas: None,
-        is_incomplete: false,
-        failed_check: None,
-    })
+    Some(describe_run::<R>(project, &RecordedRun::without_run(outcome), &Pinned::default(), decoder, notes))
 }
 
 /// A list's items, without the calls that precede them.
@@ -345,7 +306,7 @@ async fn subject_and_events(
                 None => holding::events(manifest, chains, blocks).await,
             };
             let subject = other.map(|published| published.subject);
-            let subject = subject.or_else(|| Subject::unpublished(manifest, id, block));
+            let subject = subject.or_else(|| Subject::unpublished(project, id, block));
             (subject.map(|subject| subject.with_events(events.clone(), more, pins)), RunEvents { events, more })
         }
     }
@@ -363,7 +324,7 @@ fn show_plain_calls(
     }
     let mut returned = None;
     if let Outcome::Calls(calls) = outcome {
-        let only_skips = evaluated.is_some_and(evaluation::Evaluated::skips);
+        let only_skips = evaluated.is_some_and(|evaluated| !evaluated.skipped().is_empty());
         returned = (is_list || (calls.is_empty() && only_skips)).then(|| calls.clone());
         *calls = evaluation::plain_calls(calls);
     }
@@ -466,20 +427,17 @@ fn describe_run<R: Runner>(
     pinned: &Pinned,
     decoder: &Decoder,
     notes: &Notes,
-    limits: &Limits,
-) -> RunReport {
+) -> DryRun {
     let RecordedRun { report, reads, .. } = recorded;
-    let notes = notes.take();
-    let facts =
-        Facts { code: &project.code, args: &project.manifest.args, limits, wall: report.wall, reads, notes: &notes };
+    let limits = &Limits::default();
     let calls = report::calls(&report.outcome, decoder);
-    let problem = explain(&report.outcome, &facts).map(|explanation| Problem {
+    let problem = explain_failure(project, recorded, notes).map(|explanation| Problem {
         message: explanation.headline,
         line: explanation.line,
         columns: explanation.columns,
         advice: explanation.advice,
     });
-    RunReport {
+    DryRun {
         workflow: project.manifest.name.clone(),
         code_hash: project.code_hash(),
         declared: project.declared.is_some(),
@@ -487,7 +445,7 @@ fn describe_run<R: Runner>(
         blocks: pinned.blocks.iter().map(|pin| ChainBlock { chain: pin.chain, block: pin.block }).collect(),
         slot: pinned.slot,
         timestamp_ms: pinned.seconds.saturating_mul(1_000),
-        outcome: report.outcome.kind(),
+        outcome: report.outcome.clone(),
         discards: false,
         state: None,
         problem,
@@ -505,16 +463,25 @@ fn describe_run<R: Runner>(
         calls,
         limits: limits.clone(),
         session_limits: session_limits(&project.manifest, decoder),
-        policy: None,
-        trial: None,
-        events: Vec::new(),
-        changes: Vec::new(),
-        cost: None,
+        checked: CheckedCalls::default(),
         triggers: Vec::new(),
         watching: Vec::new(),
         warnings: Vec::new(),
-        mistakes: Vec::new(),
+        items: Vec::new(),
+        is_incomplete: false,
+        failed_check: None,
     }
+}
+
+/// Why a script's run has failed, if it has.
+fn explain_failure(project: &Project, recorded: &RecordedRun, notes: &Notes) -> Option<Explanation> {
+    let RecordedRun { report, reads, .. } = recorded;
+    let Project { code, manifest, .. } = project;
+    let limits = &Limits::default();
+    explain(
+        &report.outcome,
+        &Facts { code, args: &manifest.args, limits, wall: report.wall, reads, notes: &notes.take() },
+    )
 }
 
 /// The limits that the chain enforces, as text.

@@ -172,7 +172,7 @@ pub async fn noticed_on_l1(l1: &Rpc, deployer: Deployer, governance: Address) ->
         .unwrap_or_default()
         .saturating_to::<u64>();
     // An announced call can be made for another week.
-    if from != 0 && from + NOTICE_SECONDS > head.timestamp {
+    if from != 0 && from.saturating_add(NOTICE_SECONDS) > head.timestamp {
         let detail =
             "other terms, weights or members decide voting power (`ditto-network pending` shows them)".to_owned();
         all.push(Noticed { kind: "stake_terms", detail, from });

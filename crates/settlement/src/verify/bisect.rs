@@ -113,24 +113,6 @@ pub enum SearchOrder {
     DepthFirst,
 }
 
-/// Adapts the flags of `check_gossiped` to [`classify`]. `deep` counts only with `failed`.
-pub fn sort<S: Scheme<Key = ditto_protocol::bls::PublicKey>>(
-    set: &OperatorSet,
-    votes: &[(usize, S::Signature)],
-    digest: &[u8; 32],
-    checks: u64,
-    failed: bool,
-    deep: bool,
-    rng: &mut impl RngExt,
-) -> Sorted<S> {
-    let order = match (failed, deep) {
-        (false, _) => SearchOrder::WholeFirst,
-        (true, false) => SearchOrder::HalvesFirst,
-        (true, true) => SearchOrder::DepthFirst,
-    };
-    classify::<S>(set, votes, digest, checks, order, rng)
-}
-
 /// Classifies votes as valid, invalid or undecided, with at most `max_checks` checks. Several may be in one member's
 /// name.
 pub fn classify<S: Scheme<Key = ditto_protocol::bls::PublicKey>>(

@@ -203,15 +203,17 @@ impl Verify {
         let now_ms = self.clock.now_ms();
         unverified.votes.retain(|(attester, _)| !self.is_banned(&set, *attester, now_ms));
         let digest = unverified.batch.digest(&self.domain, &unverified.verdicts);
-        let has_failed = unverified.tries > 0;
-        let depth_first = unverified.tries > 1;
-        let sorted = bisect::sort::<Bls12381>(
+        let order = match unverified.tries {
+            0 => bisect::SearchOrder::WholeFirst,
+            1 => bisect::SearchOrder::HalvesFirst,
+            _ => bisect::SearchOrder::DepthFirst,
+        };
+        let sorted = bisect::classify::<Bls12381>(
             &set,
             &unverified.votes,
             &digest.0,
             unverified.checks,
-            has_failed,
-            depth_first,
+            order,
             &mut rand::rng(),
         );
         metrics::counter!("ditto_aggregator_pairings_total").increment(sorted.checks * 2);

@@ -84,7 +84,7 @@ impl Lineage {
         if let Some(next) = next.filter(|next| next.takeover().is_some()) {
             return publication_time::exact(network, next.id).await.map(Some);
         }
-        let filter = logs::of_workflow(network, WorkflowCancelled::SIGNATURE_HASH, id);
+        let filter = logs::workflow_events(network, WorkflowCancelled::SIGNATURE_HASH, id);
         let log = logs::last(network, &filter, network.block.number, PAGES).await?.ok_or(ReadError::MissingLog)?;
         recent::time_of_log(&network.rpc, &log).await.map(Some)
     }
@@ -148,7 +148,8 @@ async fn session_end(network: &Network, found: &Found) -> anyhow::Result<Option<
     }
     let workflow = &found.workflow;
     let module = network.contracts.validator_module;
-    let filter = logs::of_session(&[module], &[SessionRevoked::SIGNATURE_HASH], workflow.account, workflow.sessionKey);
+    let filter =
+        logs::session_events(&[module], &[SessionRevoked::SIGNATURE_HASH], workflow.account, workflow.sessionKey);
     let unknown = "the endpoint does not show when the session was revoked";
     let log = logs::last(network, &filter, network.block.number, PAGES).await?.context(unknown)?;
     recent::time_of_log(&network.rpc, &log).await.map(Some).context(unknown)

@@ -46,7 +46,7 @@ impl Terms {
         };
         let modules = residence::modules(network).await.with_context(unknown)?;
         let last = async |events: &[B256]| {
-            let filter = logs::of_session(&modules, events, found.workflow.account, found.workflow.sessionKey);
+            let filter = logs::session_events(&modules, events, found.workflow.account, found.workflow.sessionKey);
             logs::last(network, &filter, last_block, MAX_REQUESTS).await
         };
         let enabled = last(&[SessionEnabled::SIGNATURE_HASH]).await?.with_context(unknown)?;

@@ -39,6 +39,7 @@ pub(super) async fn run(CloseOptions { to, token, keep_grants, flags }: &CloseOp
     let tokens = [&token[..], &exit.tokens].concat();
     let planned = exit.to_json();
     let mut transactions = Transactions::new(&network, &flags.owner).await?;
+    let mut failure = None;
     for _ in 0..ATTEMPTS {
         if !flags.owner.json {
             for sentence in exit.sentences() {
@@ -57,8 +58,10 @@ pub(super) async fn run(CloseOptions { to, token, keep_grants, flags }: &CloseOp
         let sent = transactions.send(from, &intents).await;
         if transactions.hashes.len() == before {
             sent?;
+            failure = None;
             break;
         }
+        failure = sent.err();
         // After a partial success, the chain shows what is left.
         exit = Exit::plan(&flags.open().await?.0, account, *to, &tokens).await?;
     }
@@ -68,6 +71,9 @@ pub(super) async fn run(CloseOptions { to, token, keep_grants, flags }: &CloseOp
     }
     fields["grants"] = exit.grants.iter().map(OpenGrant::to_json).collect();
     transactions.report(account, fields, &remaining(&network, &flags.owner, &exit).await);
+    if let Some(error) = failure {
+        return Err(error.context("not everything was sent: repeat this command"));
+    }
     ensure!(
         transactions.hashes.is_empty() || exit.calls().is_empty(),
         "the account is not empty yet: repeat this command"

@@ -1,5 +1,6 @@
 //! Finds out whether a workflow has not executed a message because of the message itself.
 
+use crate::trial::assessment::standing;
 use anyhow::ensure;
 use ditto_evaluator::Code;
 use ditto_workflow::registry::REVERTS;
@@ -38,7 +39,8 @@ pub(super) async fn find(
         let reason = last.reason.as_deref().unwrap_or("no reason is known");
         return Ok(Some(Failure::Fails(format!("its operations revert on the chain: {reason}"))));
     }
-    ensure!(status.hindrances.is_empty(), "{}", status.hindrances.join("; "));
+    let hindrances = Vec::from_iter(standing::hindrances(network, status).await.iter().map(ToString::to_string));
+    ensure!(hindrances.is_empty(), "{}", hindrances.join("; "));
     let Some(chains) = Chains::open(network, found).await? else { return Ok(None) };
     // Operators do not try such a value again, even if the script would act by now.
     let mut runs = operator::report(url, found.id).await?.runs;

@@ -2,28 +2,35 @@
 
 mod vaults;
 
+use crate::chain::index;
+use crate::chain::inspect::WorkflowStatus;
+use crate::commands::status::health_style;
+use crate::model::state::State;
+use crate::trial::assessment::{Finding, Report, RunScript, Scope, Verdict};
+use crate::trial::attempt;
+use crate::trial::listing::{self, executed};
+use crate::trial::sources::Sources;
+use alloy::primitives::B256;
+use ditto_workflow::registry::REVERTS;
+use serde::Serialize;
 use std::collections::BTreeSet;
 
 use alloy::primitives::Address;
 use anyhow::Context;
 use clap::Args;
 use ditto_core::address::parse_address;
-use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
-use ditto_evaluator::{Code, Diagnostic};
+use ditto_core::terminal::{BAD, BOLD, DIM, WARNING, hanging};
+use ditto_evaluator::Code;
 use ditto_protocol::task::WorkflowId;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::chain::cache::Cache;
 use crate::chain::locate::NetworkFlags;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::pruning;
-use crate::model::outcome::WithDiagnostics;
 use crate::model::units::{counted, date};
 use crate::system::{PROGRAM, eprintln, println};
-use crate::trial::assessment::{Verdict, is_untried};
-use crate::trial::listing::{Entry, Line, View, entries, executed};
-use crate::trial::sources::Sources;
 
 #[derive(Args)]
 pub(crate) struct ListOptions {
@@ -83,7 +90,7 @@ pub(crate) async fn run(options: &ListOptions) -> anyhow::Result<bool> {
     // An account is a vault only if it has workflows there.
     let vaults = vaults.filter(|vaults| is_vault || vaults.vaults.iter().any(|vault| !vault.workflows.is_empty()));
     if options.json {
-        let mut output = listed.map_or_else(|| json!({ "account": account }), |listed| listed.as_json());
+        let mut output = listed.map_or_else(|| json!({ "account": account }), |listed| json!(listed));
         if let Some(vaults) = vaults {
             output["vaults"] = json!(vaults.vaults);
         }
@@ -109,62 +116,103 @@ pub(crate) async fn run(options: &ListOptions) -> anyhow::Result<bool> {
 }
 
 /// An account's workflows, as the list shows them.
+#[derive(Serialize)]
 struct Listed {
     account: Address,
-    entries: Vec<Entry>,
+    workflows: Vec<Line>,
     /// How many have ended, and are not shown.
     hidden: usize,
-    left_open: Vec<WorkflowId>,
+    sessions_left_open: BTreeSet<WorkflowId>,
     /// The flags for the network, for further commands.
+    #[serde(skip)]
     flags: String,
+}
+
+/// Times are in Unix seconds.
+#[derive(Serialize)]
+struct Line {
+    workflow: WorkflowId,
+    name: Option<String>,
+    state: State,
+    code_hash: B256,
+    triggers: Vec<String>,
+    /// `None` if a chain decides, or the workflow has ended.
+    next: Option<i64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    valid_until: Option<u64>,
+    executed: u64,
+    executed_earlier: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ended: Option<u64>,
+    hindrances: Vec<String>,
+    failing: bool,
+    /// Whether its session is still open, although it has ended and no other workflow uses the session.
+    session_left_open: bool,
+    diagnostics: Vec<Finding>,
+    assessment: Verdict,
+    #[serde(skip)]
+    report: Report,
 }
 
 impl Listed {
     async fn read(network: &Network, account: Address, nearby: &Nearby, options: &ListOptions) -> anyhow::Result<Self> {
-        let view = if options.no_run { View::Plain } else { View::DryRun };
-        let found = entries(network, account, nearby, view).await?;
+        let script = (!options.no_run).then_some(attempt::for_assessment as RunScript);
+        let scope = Scope { script, ..Scope::new(network, &nearby.known) };
+        let reports =
+            listing::reports(&scope, account, index::published(network, account).await?, REVERTS, None).await?;
         let now = network.block.timestamp;
-        let lines = found.iter().map(|entry| &entry.line);
-        let left_open = lines.filter(|line| line.session_left_open).map(|line| line.workflow).collect();
-        let is_shown = |entry: &Entry| options.all || entry.line.is_of_interest(now) || entry.has_recent_losses(now);
-        let (entries, hidden): (Vec<Entry>, Vec<Entry>) = found.into_iter().partition(is_shown);
-        Ok(Self { account, entries, hidden: hidden.len(), left_open, flags: network.flags.clone() })
+        let left_open = listing::left_open(reports.iter().map(|one| (&one.status.found, one.status.state)), now);
+        let (shown, hidden): (Vec<_>, Vec<_>) =
+            reports.into_iter().partition(|one| options.all || one.is_of_interest(now));
+        let line = |report: Report| {
+            let status @ WorkflowStatus { found, .. } = &report.status;
+            Line {
+                workflow: found.id,
+                name: nearby.name(found),
+                state: status.state,
+                code_hash: found.workflow.codeHash,
+                triggers: found.describe_triggers(&nearby.known),
+                next: status.next(network, 1).first().map(|next| next.at),
+                valid_until: Some(found.window().1).filter(|until| *until != 0),
+                executed: status.executed,
+                executed_earlier: status.executed_earlier,
+                ended: report.ended(),
+                hindrances: report.hindrances().map(ToString::to_string).collect(),
+                failing: report.is_failing(),
+                session_left_open: left_open.contains(&found.id),
+                diagnostics: report.findings.clone(),
+                assessment: report.verdict.clone(),
+                report,
+            }
+        };
+        let workflows = shown.into_iter().map(line).collect();
+        Ok(Self {
+            account,
+            workflows,
+            hidden: hidden.len(),
+            sessions_left_open: left_open,
+            flags: network.flags.clone(),
+        })
     }
 
+    /// Whether every active workflow works.
     fn passes_check(&self) -> bool {
-        !self.entries.iter().any(Entry::fails_check)
-    }
-
-    fn lines(&self) -> Vec<&Line> {
-        self.entries.iter().map(|entry| &entry.line).collect()
+        self.workflows.iter().all(|line| line.state != State::Active || line.assessment.passes())
     }
 
     /// Whether the account has published nothing.
     fn is_empty(&self) -> bool {
-        self.entries.is_empty() && self.hidden == 0
-    }
-
-    fn as_json(&self) -> Value {
-        let with_diagnostics = |Entry { line, diagnostics, verdict, .. }: &Entry| {
-            let mut entry = json!(WithDiagnostics { report: line, diagnostics });
-            entry["assessment"] = json!(verdict);
-            entry
-        };
-        let workflows: Vec<Value> = self.entries.iter().map(with_diagnostics).collect();
-        json!({
-            "account": self.account, "workflows": workflows, "hidden": self.hidden, "sessions_left_open": self.left_open,
-        })
+        self.workflows.is_empty() && self.hidden == 0
     }
 
     fn show(&self) {
-        let Self { account, entries, hidden, left_open, flags } = self;
-        let lines = self.lines();
+        let Self { account, workflows: lines, hidden, sessions_left_open: left_open, flags } = self;
         println!("{BOLD}{account}{BOLD:#} has {}", counted(lines.len(), "workflow"));
         if *hidden > 0 {
             println!("{DIM}and {hidden} that have ended: `--all` shows them{DIM:#}");
         }
-        for entry in entries {
-            show(entry);
+        for line in lines {
+            show(line);
         }
         let mut seen = BTreeSet::new();
         for line in lines.iter().filter(|line| !line.state.is_over()) {
@@ -188,57 +236,38 @@ impl Listed {
 }
 
 /// A workflow's number, its name if it has one, and its state.
-fn heading(line: &Line, verdict: &Verdict, diagnostics: &[Diagnostic]) -> String {
-    let style = if line.failing {
-        BAD
-    } else if !line.state.goes_on() || !verdict.is_well() {
-        WARNING
-    } else if is_untried(diagnostics) {
-        DIM
-    } else {
-        GOOD
-    };
-    let name = line.name.as_deref().filter(|name| !name.is_empty()).map_or_else(String::new, |name| format!(" {name}"));
-    format!("{BOLD}{:<6}{name}{BOLD:#} {style}{}{style:#}", line.workflow, verdict.label(line.state, line.failing))
+fn heading(report: &Report, name: Option<&str>) -> String {
+    let style = health_style(report.health());
+    let name = name.filter(|name| !name.is_empty()).map_or_else(String::new, |name| format!(" {name}"));
+    format!("{BOLD}{:<6}{name}{BOLD:#} {style}{}{style:#}", report.status.found.id, report.label())
 }
 
-fn show(entry: &Entry) {
-    let Entry { line, dates, diagnostics, .. } = entry;
-    println!("\n  {}", heading(line, &entry.verdict, diagnostics));
-    println!("         {}", hanging(&line.triggers.join(", and "), 9));
+fn show(line: &Line) {
+    let report = &line.report;
+    let detail = |text: String| println!("         {}", hanging(&text, 9));
+    println!("\n  {}", heading(report, line.name.as_deref()));
+    detail(line.triggers.join(", and "));
     if let Some(next) = line.next {
-        println!("         next {}", dates.in_words(next));
-    }
-    if let Some(until) = line.valid_until
-        && !line.state.is_over()
-    {
-        println!("         until {}", date(until));
+        detail(format!("next {}", report.status.found.due_dates().in_words(next)));
     }
     if let Some(ended) = line.ended {
-        println!(
-            "         ended {}, after it executed {}",
-            date(ended),
-            executed(line.executed, line.executed_earlier)
-        );
+        detail(format!("ended {}, after it executed {}", date(ended), executed(line.executed, line.executed_earlier)));
     }
     // For an ended workflow, the state is the reason.
     if !line.state.is_over() {
-        for blocker in &line.hindrances {
-            println!("         {}", hanging(&format!("{BAD}{blocker}{BAD:#}"), 9));
+        if let Some(until) = line.valid_until {
+            detail(format!("until {}", date(until)));
+        }
+        for hindrance in &line.hindrances {
+            detail(format!("{BAD}{hindrance}{BAD:#}"));
         }
     }
-    for loss in entry.losses() {
-        println!("         {}", hanging(&format!("{WARNING}{loss}{WARNING:#}"), 9));
-    }
-    for warning in diagnostics.iter().filter(|found| matches!(found.code, Code::TransactionFeeCap | Code::NeedsEdition))
-    {
-        println!("         {}", hanging(&format!("{WARNING}{warning}{WARNING:#}"), 9));
-    }
-    for note in diagnostics
-        .iter()
-        .filter(|found| matches!(found.code, Code::ScriptNotRun | Code::EndpointIncomplete | Code::StaleChain))
-    {
-        println!("         {DIM}{note}{DIM:#}");
+    for found in &report.findings {
+        if found.is_loss() || matches!(found.code(), Code::TransactionFeeCap | Code::NeedsEdition) {
+            detail(format!("{WARNING}{found}{WARNING:#}"));
+        } else if found.is_gap() {
+            detail(format!("{DIM}{found}{DIM:#}"));
+        }
     }
 }
 
@@ -259,7 +288,7 @@ async fn list_owner(sources: &Sources, owner: Address, options: &ListOptions) ->
     let vaults = sources.vaults(&owned_vaults, options.json).await?;
     if options.json {
         // `null` means unknown; an empty list means none.
-        let accounts = sources.network.as_ref().map(|_| accounts.iter().map(Listed::as_json).collect::<Vec<Value>>());
+        let accounts = sources.network.as_ref().map(|_| &accounts);
         let mut output = json!({ "owner": owner, "accounts": accounts, "vaults": null });
         if let Some(vaults) = vaults {
             output["vaults"] = json!(vaults.vaults);
@@ -289,16 +318,14 @@ async fn list_owner(sources: &Sources, owner: Address, options: &ListOptions) ->
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::state::State;
-    use crate::trial::listing::tests::line;
+    use crate::fixtures::{report, twice};
+    use crate::trial::assessment::Facts;
 
     #[test]
     fn a_workflow_without_a_name_has_no_gap_for_it() {
-        let plain = |name: Option<&str>| {
-            let line = Line { name: name.map(str::to_owned), ..line(State::Active, None) };
-            anstream::adapter::strip_str(&heading(&line, &Verdict::Waiting, &[])).to_string()
-        };
-        assert_eq!(plain(Some("top-up")), "1      top-up active");
-        assert_eq!([None, Some("")].map(plain), ["1      active", "1      active"]);
+        let report = report(twice(), Facts::default());
+        let plain = |name: Option<&str>| anstream::adapter::strip_str(&heading(&report, name)).to_string();
+        assert_eq!(plain(Some("top-up")), "5      top-up active");
+        assert_eq!([None, Some("")].map(plain), ["5      active", "5      active"]);
     }
 }

@@ -7,6 +7,7 @@
 
 mod summary;
 
+use crate::trial::assessment::standing;
 use alloy::primitives::{B256, U256};
 use alloy::rpc::types::TransactionReceipt;
 use alloy::sol_types::SolEvent;
@@ -162,7 +163,8 @@ async fn print_next_steps(project: &Project, options: &PublishOptions, mut netwo
             println!("  {DIM}due{DIM:#}    {}", hanging(&text, 9));
         }
         Ok(status) => {
-            let why = status.hindrances.join("; ");
+            let why = Vec::from_iter(standing::hindrances(&network, &status).await.iter().map(ToString::to_string))
+                .join("; ");
             println!("  {DIM}due{DIM:#}    {}", hanging(&format!("{WARNING}not as it is{WARNING:#}: {why}"), 9));
         }
     }

@@ -5,6 +5,7 @@
 
 mod choice;
 
+use crate::trial::attempt;
 use std::collections::BTreeSet;
 
 use anyhow::{Context, ensure};
@@ -85,7 +86,9 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     let due = asked.or(latest);
     let is_chosen = |run: &Run| due.map_or(has_events, |due| run.due == due) && !run.is_bare();
     for run in ledger.runs.iter_mut().filter(|run| is_chosen(run) && matches!(run.stage, Stage::Closed { .. })) {
-        if let Err(failed @ Unnamed::Failed(_)) = open_items::name(&network, &found, ledger.nonces, run, &[]).await? {
+        if let Err(failed @ Unnamed::Failed(_)) =
+            open_items::name(&network, &found, ledger.nonces, run, attempt::scripts(&[])).await?
+        {
             warn(&failed.to_string());
         }
     }
@@ -175,7 +178,7 @@ async fn name_missed_list(
     let Some(run) = ledger.runs.iter_mut().find(|run| run.is_missed_list() && Some(run.due) == due) else {
         return Ok(());
     };
-    let missed = match Missed::at_due_time(network, run, &[]).await {
+    let missed = match Missed::at_due_time(network, run, attempt::scripts(&[])).await {
         Ok(missed) => missed,
         Err(error) => {
             warn(&format!("the script could not run on the state at {} ({error:#})", timestamp(run.due)));
@@ -185,7 +188,7 @@ async fn name_missed_list(
             }
             run.is_from_present = true;
             let unknown = format!("the script cannot name the items that were due at {}", timestamp(run.due));
-            Missed::at_present(network, run, &[]).await.context(unknown)?
+            Missed::at_present(network, run, attempt::scripts(&[])).await.context(unknown)?
         }
     };
     if let Missed::List(list) = missed {

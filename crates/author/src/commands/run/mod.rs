@@ -2,15 +2,27 @@
 
 mod show;
 
+use crate::trial::dry_run::DryRun;
 use anyhow::{Context, bail};
+use ditto_evaluator::{Code, Diagnostic, rendered};
+use serde::Serialize;
 
 use crate::chain::{following, nodes};
-use crate::model::outcome::WithDiagnostics;
 use crate::model::project::Project;
 use crate::send::network_override;
 use crate::system::println;
 use crate::trial::simulation::{RunOptions, simulate};
 use crate::trial::{ScriptRunner, log_notes};
+
+#[derive(Serialize)]
+struct Json<'a> {
+    #[serde(flatten)]
+    run: &'a DryRun,
+    warnings: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    mistakes: Vec<String>,
+    diagnostics: Vec<Diagnostic>,
+}
 
 /// Runs the workflow, prints the report, and returns whether operators would continue with the result.
 ///
@@ -35,10 +47,16 @@ pub(crate) async fn run(options: RunOptions) -> anyhow::Result<bool> {
     }
     let run = simulate::<ScriptRunner>(&project, &options, &notes).await?;
     if options.json {
-        let output = WithDiagnostics { report: &run.report, diagnostics: &run.diagnostics() };
+        let output = Json {
+            run: &run,
+            warnings: rendered(&run.warnings),
+            mistakes: rendered(run.mistakes()),
+            diagnostics: run.diagnostics(),
+        };
         println!("{}", serde_json::to_string_pretty(&output)?);
     } else {
         show::run(&project, &run);
     }
-    Ok(run.report.good() && !run.reaches_limit())
+    // A run that is accepted may still reach a limit, or revert later.
+    Ok(run.is_accepted() && !run.has_warning(Code::RunLimit) && !run.checked.has_short_deadline)
 }

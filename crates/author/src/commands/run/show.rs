@@ -2,6 +2,8 @@
 
 use alloy::primitives::U256;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_evaluator::Code;
+use ditto_sandbox_api::outcome::Outcome;
 use serde_json::Value;
 
 use crate::chain::holding::Holding;
@@ -13,7 +15,7 @@ use crate::model::tokens::is_ether;
 use crate::model::units::{bytes, counted, date, grouped};
 use crate::system::{IS_NATIVE, println};
 use crate::trial::dry_run::DryRun;
-use crate::trial::report::{CallReport, Cost, ReadReport, RunReport, Trial, Verdict, in_words};
+use crate::trial::report::{CallReport, Cost, ReadReport, Trial, Verdict, in_words};
 
 /// Columns before the text of an entry: two spaces, the entry's name, one space.
 const INDENT: usize = 10;
@@ -26,51 +28,50 @@ const DEEPEST: usize = 8;
 
 /// Displays a run.
 pub(crate) fn run(project: &Project, run: &DryRun) {
-    let report = &run.report;
     show_headline(run);
-    if !report.logs.is_empty() {
+    if !run.logs.is_empty() {
         println!();
-        for line in &report.logs {
+        for line in &run.logs {
             entry("log", &hanging(line, INDENT));
         }
     }
-    if !report.reads.is_empty() {
+    if !run.reads.is_empty() {
         println!();
-        for read in report.reads.iter().take(READS) {
+        for read in run.reads.iter().take(READS) {
             show_read(read);
         }
-        if report.reads.len() > READS {
-            entry("", &format!("and {} more; --json shows all", counted(report.reads.len() - READS, "read")));
+        if run.reads.len() > READS {
+            entry("", &format!("and {} more; --json shows all", counted(run.reads.len() - READS, "read")));
         }
     }
-    if !report.calls.is_empty() {
+    if !run.calls.is_empty() {
         println!();
-        for call in report.calls.iter().take(CALLS) {
+        for call in run.calls.iter().take(CALLS) {
             show_call(call);
         }
-        if report.calls.len() > CALLS {
-            entry("", &format!("and {} more; --json shows all", counted(report.calls.len() - CALLS, "call")));
+        if run.calls.len() > CALLS {
+            entry("", &format!("and {} more; --json shows all", counted(run.calls.len() - CALLS, "call")));
         }
     }
-    if let Some(state) = &report.state {
+    if let Some(state) = &run.state {
         entry("state", &state.in_words());
     }
     // The account's gains and losses show transfers of ether.
-    for log in report.events.iter().filter(|log| !is_ether(log.address)).take(LOGS) {
+    for log in run.checked.events.iter().filter(|log| !is_ether(log.address)).take(LOGS) {
         let words = log.decoded.clone().unwrap_or_else(|| match log.topics.first() {
             Some(topic) => format!("event {topic}"),
             None => format!("event {}", hex(&log.data)),
         });
         entry("emits", &hanging(&format!("{} {words}", log.address), INDENT));
     }
-    if !report.changes.is_empty() {
+    if !run.checked.changes.is_empty() {
         println!();
     }
-    for change in &report.changes {
+    for change in &run.checked.changes {
         let style = if change.change.is_negative() { WARNING } else { GOOD };
         entry("account", &format!("{style}{}{style:#}", change.in_words()));
     }
-    if let Some(problem) = &report.problem {
+    if let Some(problem) = &run.problem {
         println!();
         println!("  {BAD}{:<7}{BAD:#} {}", "error", hanging(&problem.message, INDENT));
         if let Some(line) = problem.line {
@@ -81,31 +82,31 @@ pub(crate) fn run(project: &Project, run: &DryRun) {
         println!("  {BOLD}{:<7}{BOLD:#} {}", "help", hanging(&problem.advice, INDENT));
     }
     println!();
-    if !report.blocks.is_empty() {
-        show_usage(report, !run.items.is_empty());
+    if !run.blocks.is_empty() {
+        show_usage(run);
     }
-    for words in &report.session_limits {
+    for words in &run.session_limits {
         entry("limits", &hanging(words, INDENT));
     }
-    if let Some(verdict) = &report.policy {
-        show_policy(verdict, run.reaches_limit());
+    if let Some(verdict) = &run.checked.policy {
+        show_policy(verdict, run.has_warning(Code::RunLimit));
     }
-    if let Some(trial) = &report.trial {
+    if let Some(trial) = &run.checked.trial {
         show_trial(trial);
     }
-    if let Some(cost) = &report.cost {
+    if let Some(cost) = &run.checked.cost {
         show_cost(cost);
     }
-    for trigger in &report.triggers {
+    for trigger in &run.triggers {
         show_trigger(trigger);
     }
-    for line in &report.watching {
+    for line in &run.watching {
         entry("idle", &hanging(line, INDENT));
     }
-    for mistake in &report.mistakes {
+    for mistake in run.mistakes() {
         entry("wrong", &hanging(&format!("{BAD}{mistake}{BAD:#}"), INDENT));
     }
-    for warning in report.warnings.iter().filter(|warning| !report.mistakes.contains(warning)) {
+    for warning in run.warnings.iter().filter(|warning| !warning.is_error()) {
         entry("warning", &hanging(&format!("{WARNING}{warning}{WARNING:#}"), INDENT));
     }
 }
@@ -149,15 +150,14 @@ fn show_trigger(held: &Holding) {
 }
 
 fn show_headline(run: &DryRun) {
-    let report = &run.report;
-    let (good, ended) = ended(report, run.reaches_limit());
+    let (good, ended) = ended(run);
     let style = if good { GOOD } else { BAD };
     println!("{style}{ended}{style:#}");
-    for at in &report.blocks {
+    for at in &run.blocks {
         println!("{DIM}at block {} of chain {}, {}{DIM:#}", at.block.number, at.chain, date(at.block.timestamp));
     }
-    if !report.blocks.is_empty() {
-        let slot = match report.slot {
+    if !run.blocks.is_empty() {
+        let slot = match run.slot {
             0 => "slot 0, as workflow.toml has no [network]".to_owned(),
             slot => format!("slot {slot}"),
         };
@@ -166,24 +166,27 @@ fn show_headline(run: &DryRun) {
 }
 
 /// How the run ended, and whether that is a success. A run with a definite mistake is not, even if operators accept it.
-fn ended(report: &RunReport, reaches_limit: bool) -> (bool, String) {
-    let name = &report.workflow;
-    let calls = || counted(report.calls.len(), "call");
-    let (good, ended) = match (report.outcome, report.good()) {
-        (_, true) if report.state.as_ref().is_some_and(|state| state.only_saves) => {
+fn ended(run: &DryRun) -> (bool, String) {
+    let name = &run.workflow;
+    let calls = || counted(run.calls.len(), "call");
+    let (good, ended) = match (&run.outcome, run.is_accepted()) {
+        (_, true) if run.state.as_ref().is_some_and(|state| state.only_saves) => {
             (true, format!("{name} only saves its state"))
         }
-        ("calls", true) if reaches_limit => {
+        (Outcome::Calls(_), true) if run.checked.has_short_deadline => {
+            (false, format!("{name} returned {}, which may revert: see `warning` below", calls()))
+        }
+        (Outcome::Calls(_), true) if run.has_warning(Code::RunLimit) => {
             (false, format!("{name} returned {}, of which operators would make only some", calls()))
         }
-        ("calls", true) => (true, format!("{name} makes {}", calls())),
-        ("calls", false) => (false, format!("{name} returned {}, which operators would refuse", calls())),
-        ("nothing_to_do", _) if report.discards => (true, format!("{name} discards its events")),
-        ("nothing_to_do", _) => (true, format!("{name} has nothing to do")),
-        ("threw", _) => (false, format!("{name} threw an error")),
-        (outcome, _) => (false, format!("{name} failed: {}", outcome.replace('_', " "))),
+        (Outcome::Calls(_), true) => (true, format!("{name} makes {}", calls())),
+        (Outcome::Calls(_), false) => (false, format!("{name} returned {}, which operators would refuse", calls())),
+        (Outcome::NothingToDo, _) if run.discards => (true, format!("{name} discards its events")),
+        (Outcome::NothingToDo, _) => (true, format!("{name} has nothing to do")),
+        (Outcome::Threw { .. }, _) => (false, format!("{name} threw an error")),
+        (outcome, _) => (false, format!("{name} failed: {}", outcome.kind().replace('_', " "))),
     };
-    match report.mistakes.len() {
+    match run.mistakes().count() {
         0 => (good, ended),
         some => {
             let has = if some == 1 { "a mistake".to_owned() } else { counted(some, "mistake") };
@@ -248,13 +251,13 @@ fn show_call(call: &CallReport) {
     println!("  {BOLD}{:<7}{BOLD:#} {}", "call", hanging(&in_words(call), INDENT));
 }
 
-fn show_usage(report: &RunReport, is_list: bool) {
-    if report.declared {
+fn show_usage(run: &DryRun) {
+    if run.declared {
         entry("used", "no script: operators make the declared calls as they are, whenever the workflow is due");
         return;
     }
-    let used = &report.used;
-    let limits = &report.limits;
+    let used = &run.used;
+    let limits = &run.limits;
     // Only the sandbox measures these.
     let measured = IS_NATIVE.then(|| {
         format!(
@@ -265,7 +268,8 @@ fn show_usage(report: &RunReport, is_list: bool) {
         )
     });
     // The sandbox returns a long list in parts, so the limit does not apply to its total.
-    let of_limit = if is_list { String::new() } else { format!(" of {}", bytes(limits.output_bytes.into())) };
+    let of_limit =
+        if !run.items.is_empty() { String::new() } else { format!(" of {}", bytes(limits.output_bytes.into())) };
     let line = format!(
         "{}{} of {} reads, {}{of_limit} of calls, {} of {} of code",
         measured.unwrap_or_default(),

@@ -5,10 +5,11 @@
 //! counts as a recovery.
 
 mod delivery;
-mod fees;
+mod once;
 mod troubles;
 mod updates;
 
+use crate::chain::operator;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::pin::pin;
@@ -21,7 +22,6 @@ use ditto_core::address::parse_address;
 use ditto_core::terminal::{DIM, WARNING, with_causes};
 use ditto_evaluator::Code;
 use ditto_protocol::task::WorkflowId;
-use ditto_system::Untrusted;
 use futures::future::{Either, pending, select};
 
 use self::delivery::{Notification, deliver, notifications, read, with_codes, write};
@@ -41,19 +41,16 @@ use crate::model::state::State;
 use crate::model::trouble::{Kind, Open, WATCHER_KEY, vault_key};
 use crate::model::units::{counted, date};
 use crate::system::{self, PROGRAM, eprintln, println};
-use crate::trial::assessment::{Memory, Scope, assess};
-use crate::trial::losses::{self, Losses, Search, retry_advice};
+use crate::trial::assessment::{Finding, Memory, Report, Scope};
 use crate::trial::overdue::patience;
 use crate::trial::sources::Sources;
-use crate::trial::{attempt, log_notes, open_items, summary, vaults};
+use crate::trial::{attempt, log_notes, summary, vaults};
 
 /// The number of consecutive failed checks after which the watcher reports that it cannot read the chain. Silence would
 /// look healthy.
 const MAX_FAILED_CHECKS: usize = 3;
 /// Seconds after which a due run of a vault counts as missed: several turns of executors on every chain.
 const VAULT_GRACE_SECONDS: u64 = 600;
-/// Without a new operation, the search for expired events and due times is repeated after this many seconds.
-const LOSSES_SECONDS: u64 = 600;
 
 /// The watcher's own name in messages, and the text for its recovery.
 const WATCHER: (&str, &str) = ("the watcher", "can read the chain again");
@@ -157,44 +154,6 @@ pub(crate) async fn run(options: WatchOptions) -> anyhow::Result<bool> {
     }
 }
 
-/// Reports each pause after reverts once. The failure that precedes it is already open.
-fn report_revert_pause(status: &WorkflowStatus, name: &str, open: &mut Open) -> Vec<Notification> {
-    let pause = status.diagnostics.iter().find(|found| found.code == Code::RevertPause);
-    let message = pause.zip(status.reverts.pause_end).and_then(|(pause, end)| {
-        open.once(status.found.id, &format!("pause {end}"), Kind::Failed, format!("{name}: {pause}"))
-    });
-    with_codes(message, &[Code::RevertPause])
-}
-
-/// Asks once for a publication that chooses how long its triggers on another chain wait.
-fn report_missing_wait(status: &WorkflowStatus, name: &str, open: &mut Open) -> Vec<Notification> {
-    let missing = status.diagnostics.iter().find(|found| found.code == Code::WaitNotChosen);
-    let message =
-        missing.and_then(|found| open.once(status.found.id, "wait", Kind::Update, format!("{name}: {found}")));
-    with_codes(message, &[Code::WaitNotChosen])
-}
-
-/// Reports each unconfirmed run once.
-fn report_unconfirmed(status: &WorkflowStatus, name: &str, open: &mut Open) -> Vec<Notification> {
-    // The version that replaced it reports them.
-    if status.state == State::Cancelled {
-        return Vec::new();
-    }
-    let unconfirmed = status.diagnostics.iter().filter(|found| found.code == Code::Unconfirmed);
-    let messages = unconfirmed
-        .filter_map(|found| open.once(status.found.id, &found.message, Kind::Failed, format!("{name}: {found}")));
-    with_codes(messages, &[Code::Unconfirmed])
-}
-
-/// A workflow's losses are searched again when any of these changes.
-#[derive(PartialEq, Eq)]
-struct SearchKey {
-    last_operation: Option<u64>,
-    /// The time, in units of [`LOSSES_SECONDS`].
-    period: u64,
-    state: State,
-}
-
 /// The addresses whose workflows are watched.
 #[derive(Clone)]
 struct Targets {
@@ -208,8 +167,6 @@ struct Watcher<'a> {
     memory: BTreeMap<WorkflowId, Memory>,
     /// The codes of what was printed about each workflow's last check.
     printed: BTreeMap<WorkflowId, Vec<Code>>,
-    /// The key of each workflow's last complete search for losses.
-    searched: BTreeMap<WorkflowId, SearchKey>,
     /// Whether any check has succeeded.
     has_checked: bool,
     /// Whether the last check found no problem.
@@ -228,7 +185,6 @@ impl<'a> Watcher<'a> {
             nearby,
             memory: BTreeMap::new(),
             printed: BTreeMap::new(),
-            searched: BTreeMap::new(),
             has_checked: false,
             is_well: true,
             updates: Vec::new(),
@@ -245,6 +201,9 @@ impl<'a> Watcher<'a> {
         messages: &mut impl Extend<Notification>,
     ) -> anyhow::Result<()> {
         let mut sources = Sources::find(&self.options.network, self.options.entry_point).await?;
+        if let Some(network) = &mut sources.network {
+            network.operator.clone_from(&self.options.operator);
+        }
         let targets = match self.targets.take() {
             Some(targets) => targets,
             None => self.find_targets(&sources).await?,
@@ -362,9 +321,8 @@ impl<'a> Watcher<'a> {
         open: &mut Open,
         watched: &mut Vec<WorkflowId>,
     ) -> anyhow::Result<Vec<Notification>> {
-        let Network { rpc, contracts, block, first_block, .. } = network;
         let _cache = Cache::open(network);
-        let mut found = published(rpc, contracts.registry, block, *first_block, account).await?;
+        let mut found = published(network, account).await?;
         let wanted = &self.options.ids;
         let selects = |chosen: &Chosen, publication: &Publication| chosen.is(publication.id, &publication.workflow);
         if let Some(chosen) = wanted.iter().find(|chosen| !found.iter().any(|publication| selects(chosen, publication)))
@@ -377,7 +335,7 @@ impl<'a> Watcher<'a> {
         let is_version =
             |other: &Publication| named.iter().any(|(id, key)| *id <= other.id && *key == other.workflow.sessionKey);
         found.retain(|publication| wanted.is_empty() || is_version(publication));
-        let mut status = inspect::all(network, account, found, summary::REPEATED, &self.nearby.known).await?;
+        let status = inspect::all(network, account, found, summary::REPEATED, &self.nearby.known).await?;
         let is_over = |status: &WorkflowStatus| matches!(status.state, State::Cancelled | State::Done);
         if !self.has_checked {
             let running = status.iter().filter(|status| !is_over(status)).count();
@@ -385,36 +343,29 @@ impl<'a> Watcher<'a> {
         }
         watched.extend(status.iter().map(|status| status.found.id));
         let mut messages = Vec::new();
-        for status in &mut status {
-            let current = self.troubles(network, status, open).await;
-            self.is_well &= current.is_empty();
+        for status in status {
+            let (report, current) = self.troubles(network, status, open).await;
+            let status = &report.status;
             let id = status.found.id;
             let name = self.nearby.name(&status.found).map_or_else(String::new, |name| format!(" ({name})"));
             let subject = format!("workflow {id}{name}");
-            messages.extend(report_revert_pause(status, &subject, open));
-            messages.extend(report_missing_wait(status, &subject, open));
-            let unconfirmed = report_unconfirmed(status, &subject, open);
-            self.is_well &= unconfirmed.is_empty();
-            messages.extend(unconfirmed);
-            // A run also stops being overdue when it expires.
-            let was_missed = open.has(id, Kind::Missed);
-            if was_missed && current.is_empty() {
-                self.searched.remove(&id);
-            }
-            let losses = self.losses(network, status, &subject, open).await;
+            messages.extend(once::notices(&report, &subject, open));
+            let losses = once::losses(&report, &subject, open);
+            self.is_well &= current.is_empty() && losses.is_empty();
             let has_given_up = losses.iter().any(|loss| loss.message.trouble == Some(Kind::Missed));
             let recovery = match status.state {
                 State::Cancelled => "is cancelled",
                 State::Done => "is complete: it has executed `count` times",
                 State::Paused => "is paused",
                 _ if has_given_up => "is no longer overdue, but work was given up",
-                _ if was_missed && !self.searched.contains_key(&id) => {
+                _ if open.has(id, Kind::Missed) && report.losses.is_incomplete => {
                     "is no longer overdue, but it is unknown whether work was given up"
                 }
                 _ => "is well again",
             };
             let changes = open.update(Some(id), (&subject, recovery), current);
-            messages.extend(notifications(changes, &status.diagnostics));
+            let causes = report.findings.iter().filter(|found| !found.is_loss()).map(Finding::diagnostic);
+            messages.extend(notifications(changes, &Vec::from_iter(causes)));
             messages.extend(losses);
             let follows = if is_over(status) { None } else { Following::of_workflow(network, &status.found).await };
             let Some(follows) = follows else { continue };
@@ -437,116 +388,70 @@ impl<'a> Watcher<'a> {
         Ok(messages)
     }
 
-    /// Reports once what a workflow has skipped or given up.
-    async fn losses(
-        &mut self,
-        network: &Network,
-        status: &WorkflowStatus,
-        name: &str,
-        open: &mut Open,
-    ) -> Vec<Notification> {
-        let id = status.found.id;
-        let period = if status.state.is_over() { 0 } else { network.block.timestamp / LOSSES_SECONDS };
-        let search_key = SearchKey { last_operation: status.last_operation(), period, state: status.state };
-        if status.state == State::Cancelled || self.searched.get(&id) == Some(&search_key) {
-            return Vec::new();
-        }
-        let is_overdue = status.diagnostics.iter().any(|found| found.code == Code::Overdue);
-        let search = Search { runs: losses::RUNS, nodes: Some(&self.options.rpc), names_items: false, is_overdue };
-        let losses = Losses::read(network, status, &self.nearby.known, search).await;
-        // A workflow that has ended is not searched again in the next period.
-        let next_search = if status.state.is_over() { u64::MAX } else { network.block.timestamp + LOSSES_SECONDS };
-        if !losses.is_incomplete && !losses.has_deadline_by(next_search) {
-            self.searched.insert(id, search_key);
-        }
-        let mut messages = Vec::new();
-        if status.state == State::Paused {
-            for run in &losses.ledger.runs {
-                let Some(waiting) = open_items::in_words(run) else { continue };
-                let text = format!("{name} is paused, and {waiting}");
-                let message = open.once(id, &format!("paused {}", run.due), Kind::Missed, text);
-                messages.extend(with_codes(message, &[Code::Paused]));
-            }
-        }
-        for items in losses.skipped.chunk_by(|one, other| one.due == other.due) {
-            let first = &items[0];
-            // Another run may be the latest by the time that somebody reads this.
-            let advice = retry_advice(items, &format!("workflow retry {id}{}", first.due_flag));
-            let text = format!(
-                "{name} skipped {} in the run that was due at {}, first {:?}: {}. `workflow status {id} --csv FILE` lists \
-                 all, and {advice}",
-                counted(items.len(), "item"),
-                date(first.due),
-                first.key,
-                Untrusted(&first.reason),
-            );
-            // A later operation of the run may skip further items.
-            let what = format!("skipped {} {}", first.due, first.skipped_in_run);
-            let message = open.once(id, &what, Kind::Failed, text);
-            messages.extend(with_codes(message, &[Code::ItemsSkipped]));
-        }
-        for loss in &losses.given_up {
-            let what = format!("{} {}", loss.code, loss.from);
-            let message = open.once(id, &what, Kind::Missed, format!("{name}: {}", loss.text));
-            messages.extend(with_codes(message, &[Code::GivenUp]));
-        }
-        self.is_well &= messages.is_empty();
-        messages
-    }
-
-    /// Assesses a workflow. If that is incomplete, its open problems stay.
+    /// Reads a workflow's report, and finds its problems. If the report is incomplete, its open problems stay.
     async fn troubles(
         &mut self,
         network: &Network,
-        status: &mut WorkflowStatus,
+        status: WorkflowStatus,
         open: &mut Open,
-    ) -> Vec<(Kind, String)> {
+    ) -> (Report, Vec<(Kind, String)>) {
         let id = status.found.id;
-        let patience = self.options.patience.unwrap_or_else(|| patience(network));
+        let state = status.state;
         let scope = Scope {
-            network,
-            decoder: &self.nearby.known,
             nodes: &self.options.rpc,
-            patience,
+            patience: self.options.patience.unwrap_or_else(|| patience(network)),
             script: Some(attempt::for_assessment),
-            reported: &[],
+            ..Scope::new(network, &self.nearby.known)
         };
-        let assessment = assess(&scope, status, self.memory.entry(id).or_default()).await;
-        assessment.add_to(status);
-        let mut found = match status.state {
-            State::Cancelled | State::Done => Vec::new(),
-            _ => troubles::find(self.options, network, status, &assessment).await,
+        let (operator, blindness) = match ask_operator(network, &status).await {
+            Ok(operator) => (operator, None),
+            Err(text) => (operator::Report::default(), Some((Kind::Blind, text))),
         };
-        let failed_read = if status.state.is_over() { None } else { assessment.failed_read.as_ref() };
+        let mut report = Box::pin(Report::read(&scope, status, operator, self.memory.entry(id).or_default())).await;
+        let mut found = troubles::find(network, &mut report, self.options.low);
+        let lacks_report = network.operator.is_some() && blindness.is_some();
+        found.extend(blindness);
+        let failed_read = if state.is_over() { None } else { report.failed_read.as_ref() };
         if open.record_check(id, failed_read.is_none(), MAX_FAILED_CHECKS) {
             found.extend(failed_read.map(|failed_read| (Kind::Blind, format!("cannot be checked: {failed_read}"))));
         }
-        let lacks_report = self.options.operator.is_some() && found.iter().any(|(kind, _)| *kind == Kind::Blind);
         let may_be_low =
-            open.has(id, Kind::Low) && assessment.summary.as_ref().is_some_and(|summary| summary.lacks_payments);
-        let missing_endpoint = assessment.verdict.missing_endpoint();
-        let may_be_overdue = missing_endpoint.is_some() && open.has(id, Kind::Missed);
-        if assessment.failed_read.is_some() || lacks_report || may_be_low || may_be_overdue {
+            open.has(id, Kind::Low) && report.facts.summary.as_ref().is_some_and(|summary| summary.lacks_payments);
+        let may_be_overdue = report.verdict.lacks_endpoint() && open.has(id, Kind::Missed);
+        if report.failed_read.is_some() || lacks_report || may_be_low || may_be_overdue {
             open.carry_over(id, &mut found);
         }
         self.is_well &= failed_read.is_none();
 
-        let remarks = assessment
-            .predicted
-            .iter()
-            .filter(|problem| !troubles::is_about_funds(problem))
-            .chain(failed_read.or(missing_endpoint));
-        let printed = self.printed.insert(id, remarks.clone().map(|remark| remark.code).collect()).unwrap_or_default();
-        for remark in remarks.filter(|remark| !printed.contains(&remark.code)) {
-            let lead = if remark.is_error() { " would fail if it ran now" } else { "" };
+        let is_remark = |found: &&Finding| match found {
+            Finding::Predicted(_) => !troubles::is_about_funds(found),
+            Finding::Unread(_) | Finding::Unsupported(_) => !state.is_over(),
+            _ => false,
+        };
+        let remarks = report.findings.iter().filter(is_remark);
+        let printed = self.printed.insert(id, remarks.clone().map(Finding::code).collect()).unwrap_or_default();
+        for remark in remarks.filter(|remark| !printed.contains(&remark.code())) {
+            let lead = if remark.is_refusal() { " would fail if it ran now" } else { "" };
             eprintln!("{WARNING}warning{WARNING:#}: workflow {id}{lead}: {remark}");
         }
         if !self.has_checked
-            && status.state == State::Active
-            && let Some(headroom) = status.headroom(network)
+            && state == State::Active
+            && let Some(headroom) = report.headroom(network)
         {
             eprintln!("{DIM}workflow {id}: {}{DIM:#}", headroom.in_words());
         }
-        found
+        (report, found)
     }
+}
+
+/// The operator's runs of a workflow with feeds, or why they are unknown. Without its values, no dry run shows a missed run.
+async fn ask_operator(network: &Network, status: &WorkflowStatus) -> Result<operator::Report, String> {
+    if status.found.options().feeds.is_empty() || !matches!(status.state, State::Active | State::Resting) {
+        return Ok(operator::Report::default());
+    }
+    let url = network.operator.as_ref().ok_or("uses feeds, so only `--operator URL` can show its missed runs")?;
+    let report = operator::report(url, status.found.id).await;
+    let report = report.map_err(|error| format!("cannot be checked: {}", with_causes(&error)))?;
+    // An operator's own health is no trouble of the workflow.
+    Ok(operator::Report { failing_checks: Vec::new(), ..report })
 }

@@ -1,29 +1,26 @@
-//! Converts an assessment into the problems that `watch` reports.
+//! Converts a report into the problems that `watch` announces.
 
 use alloy::primitives::U256;
-use ditto_core::terminal::with_causes;
-use ditto_evaluator::{Code, Diagnostic};
+use ditto_evaluator::Code;
 
-use super::{WatchOptions, fees};
 use crate::chain::executions::Ended;
 use crate::chain::grant::GrantState;
-use crate::chain::inspect::WorkflowStatus;
+use crate::chain::headroom::Headroom;
 use crate::chain::network::Network;
-use crate::chain::operator;
 use crate::model::state::State;
 use crate::model::trouble::Kind;
 use crate::model::units::date;
-use crate::trial::assessment::{Assessment, Verdict};
+use crate::trial::assessment::{Finding, Report, Verdict};
 
-/// A workflow's current problems, each with its text. Adds their diagnostics to `status`.
-pub(super) async fn find(
-    options: &WatchOptions,
-    network: &Network,
-    status: &mut WorkflowStatus,
-    assessment: &Assessment,
-) -> Vec<(Kind, String)> {
+/// A workflow's current problems, each with its text. It warns when the funds pay for fewer than `low` runs, and adds that to the
+/// findings.
+pub(super) fn find(network: &Network, report: &mut Report, low: u64) -> Vec<(Kind, String)> {
+    let state = report.status.state;
     let mut found = Vec::new();
-    if let Some(last) = status.executions.first().filter(|last| last.ended == Ended::Reverted) {
+    if matches!(state, State::Cancelled | State::Done) {
+        return found;
+    }
+    if let Some(last) = report.status.executions.first().filter(|last| last.ended == Ended::Reverted) {
         let reason = last.reason.as_deref().unwrap_or("without saying why");
         let suffix = last.transaction.map_or_else(String::new, |hash| format!(" ({hash})"));
         found.push((
@@ -32,85 +29,62 @@ pub(super) async fn find(
         ));
     }
     // A paused or ended workflow is not expected to run.
-    let should_run = matches!(status.state, State::Active | State::Resting);
-    if should_run {
-        status.diagnostics.extend(assessment.overdue.as_ref().map(|overdue| overdue.after_name()));
-        found.extend(missed(status, assessment).map(|text| (Kind::Missed, text)));
-        found.extend(feed_trouble(options, status).await);
+    let should_run = matches!(state, State::Active | State::Resting);
+    let headroom = report.headroom(network).filter(|_| state == State::Active);
+    found.extend(missed(report, headroom).filter(|_| should_run).map(|text| (Kind::Missed, text)));
+    // `--low 0` asks for no advance warning.
+    let headroom = headroom.filter(|_| low > 0);
+    let near = headroom.and_then(|headroom| headroom.nearly_reached());
+    let for_gas = headroom.map_or_default(|headroom| format!(". For gas, {}", headroom.in_words()));
+    match low_funds(network, report, low) {
+        Some(text) => found.push((Kind::Low, text + &for_gas)),
+        // A workflow that cannot run now has a more urgent report.
+        None if report.is_failing() => {}
+        None => found.extend(near.iter().map(|near| (Kind::Low, format!("stops if fees rise: {near}")))),
     }
-    found.extend(low_funds(options, network, status, assessment).map(|text| (Kind::Low, text)));
-    if status.state == State::Active
-        && let Some(headroom) = status.headroom(network)
-    {
-        // `--low 0` asks for no advance warning.
-        if options.low > 0 {
-            fees::check_funds(&headroom, status, &mut found);
-        }
-        fees::explain_missed(&headroom, status, &mut found);
-    }
+    report.findings.extend(near.map(Finding::Checked));
     // Many scripts fail between their due times, so that is reported only with an overdue run.
-    let is_stopped =
-        matches!(&assessment.verdict, Verdict::Refused { reason } if !assessment.predicted.contains(reason));
+    let is_stopped = matches!(&report.verdict, Verdict::Refused { reason } if !matches!(reason, Finding::Predicted(_)));
     if found.is_empty() && should_run && is_stopped {
-        found.push((Kind::Missed, format!("cannot run: {}", status.hindrances.join("; "))));
+        let hindrances = Vec::from_iter(report.hindrances().map(ToString::to_string));
+        found.push((Kind::Missed, format!("cannot run: {}", hindrances.join("; "))));
     }
     found
 }
 
-pub(super) fn is_about_funds(problem: &Diagnostic) -> bool {
-    matches!(problem.code, Code::LacksFunds | Code::NoGasFunds)
+pub(super) fn is_about_funds(problem: &Finding) -> bool {
+    matches!(problem.code(), Code::LacksFunds | Code::NoGasFunds)
 }
 
-fn missed(status: &WorkflowStatus, assessment: &Assessment) -> Option<String> {
+fn missed(report: &Report, headroom: Option<Headroom>) -> Option<String> {
     let needs_owner =
-        |found: &&Diagnostic| matches!(found.code, Code::WalletDetached | Code::GrantUnusable | Code::Suspended);
-    let text = match status.diagnostics.iter().find(needs_owner) {
+        |found: &&Finding| matches!(found.code(), Code::WalletDetached | Code::GrantUnusable | Code::Suspended);
+    let text = match report.findings.iter().find(needs_owner) {
         Some(problem) => format!("cannot run: {problem}"),
-        None => assessment.overdue.as_ref()?.after_name().to_string(),
+        None => report.overdue()?.after_name().to_string(),
     };
-    let exhausted = status.grant.as_ref().filter(|grant| grant.state == GrantState::Exhausted);
-    Some(text + &exhausted.map_or_default(|grant| format!(". Its grant: {}", grant.in_words)))
+    let exhausted = report.status.grant.as_ref().filter(|grant| grant.state == GrantState::Exhausted);
+    let grant = exhausted.map_or_default(|grant| format!(". Its grant: {}", grant.in_words));
+    // The nodes' cap on a transaction's fee is no trouble by itself, because the submitter's node may allow more.
+    let capped = headroom.filter(Headroom::is_above_transaction_cap).and_then(|headroom| headroom.transaction_cap());
+    let cause = capped.map_or_default(|capped| format!(". The probable cause: {capped}"));
+    Some(format!("{text}{grant}{cause}"))
 }
 
-fn low_funds(
-    options: &WatchOptions,
-    network: &Network,
-    status: &mut WorkflowStatus,
-    assessment: &Assessment,
-) -> Option<String> {
-    let is_low = |left: &U256| *left < U256::from(options.low) && !status.ends_within(network, left.saturating_to());
+fn low_funds(network: &Network, report: &mut Report, low: u64) -> Option<String> {
+    let status = &report.status;
+    let is_low = |left: &U256| *left < U256::from(low) && !status.ends_within(network, left.saturating_to());
     if !status.state.is_over()
-        && let Some(left) = status.runs_left().filter(is_low)
+        && let Some(left) = report.runs_left().filter(is_low)
     {
-        let payer = status
-            .found
-            .paymaster
-            .map_or("its account".to_owned(), |paymaster| format!("paymaster {}", paymaster.address));
+        let payer =
+            status.found.paymaster.map_or("its account".to_owned(), |payer| format!("paymaster {}", payer.address));
         let message = format!("runs out of gas money: {payer} can pay for about {left} more runs");
-        status.diagnostics.push(Code::NoGasFunds.warning(&message));
+        report.findings.push(Finding::Checked(Code::NoGasFunds.warning(&message)));
         return Some(message);
     }
-    let predicted = assessment.predicted.iter().find(|problem| is_about_funds(problem)).map(ToString::to_string);
-    let shortfall = assessment.summary.as_ref()?.shortfall.clone().or(predicted)?;
+    let predicted =
+        report.findings.iter().find(|found| matches!(found, Finding::Predicted(_)) && is_about_funds(found));
+    let shortfall = report.facts.summary.as_ref()?.shortfall.clone().or(predicted.map(ToString::to_string))?;
     Some(format!("lacks funds: {shortfall}"))
-}
-
-/// Without its values, no dry run can show whether a workflow with feeds has missed a run.
-async fn feed_trouble(options: &WatchOptions, status: &WorkflowStatus) -> Option<(Kind, String)> {
-    if status.found.options().feeds.is_empty() {
-        return None;
-    }
-    let Some(url) = &options.operator else {
-        return Some((Kind::Blind, "uses feeds, so only `--operator URL` can show its missed runs".into()));
-    };
-    match operator::report(url, status.found.id).await {
-        Ok(report) => {
-            let runs = operator::Report { failing_checks: Vec::new(), ..report };
-            runs.problems()
-                .into_iter()
-                .find(Diagnostic::is_error)
-                .map(|problem| (Kind::Missed, format!("does not run: {problem}")))
-        }
-        Err(error) => Some((Kind::Blind, format!("cannot be checked: {}", with_causes(&error)))),
-    }
 }

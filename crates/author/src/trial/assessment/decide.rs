@@ -1,103 +1,73 @@
 //! Turns the loaded facts into an assessment, without I/O or a clock.
 
-use ditto_evaluator::{Code, Diagnostic, rendered};
+use ditto_evaluator::Code;
 
-use super::Assessment;
 use super::facts::{Due, Facts, ScriptCheck};
 use super::failed_read::FailedRead;
-use super::verdict::{Verdict, is_refusal};
+use super::finding::Finding;
+use super::verdict::Verdict;
 use crate::chain::feed_status::FeedStatus;
-use crate::model::units::date;
 use crate::trial::overdue::Overdue;
 
-/// `status` has the diagnostics that the workflow's status already contains.
-pub(super) fn decide(status: &[Diagnostic], facts: Facts) -> Assessment {
-    let findings = findings(&facts);
-    let predicted = facts.predicted().to_vec();
-    let all = Vec::from_iter(status.iter().chain(&findings).chain(&predicted));
-    let verdict = verdict(&facts, &Vec::from_iter(all.iter().copied().chain(&facts.reported)));
-    // Operators that follow other rules may not owe the run.
-    let late = owed_run(&facts).filter(|owed| owed.is_late == Ok(true) && facts.unsupported.is_none());
-    let overdue = late.map(|owed| Overdue {
-        since: owed.since,
-        has_begun: owed.has_begun,
-        causes: rendered(all.iter().copied().filter(|found| found.is_error())),
-        has_operator: facts.has_operator,
-    });
-    let failed_read = facts.unsupported.clone().or_else(|| first_failed_read(&facts).map(FailedRead::diagnostic));
-    let gas = facts.gas();
-    let mut budgets_renew = facts.outlook.renews;
-    let attempted = match facts.script {
-        ScriptCheck::Skipped | ScriptCheck::NotRun => None,
-        ScriptCheck::Inconclusive(attempted) | ScriptCheck::Closed { attempted, .. } => Some(attempted),
-        ScriptCheck::Conclusive { attempted, budgets_renew: renews, .. } => {
-            budgets_renew = renews;
-            Some(attempted)
-        }
-    };
-    Assessment {
-        verdict,
-        overdue,
-        failed_read,
-        summary: facts.summary,
-        feeds: facts.feeds,
-        attempted,
-        predicted,
-        is_expected: facts.outlook.is_expected,
-        budgets_renew,
-        renewal: facts.due.and_then(|due| due.renewal),
-        findings,
-        reported: facts.reported,
-        gas,
-    }
+pub(super) struct Decision {
+    pub verdict: Verdict,
+    pub findings: Vec<Finding>,
+    /// What could not be checked, whatever the verdict.
+    pub failed_read: Option<Finding>,
 }
 
-/// The first rule that applies decides. `diagnostics` are those of the status and of all checks.
-fn verdict(facts: &Facts, diagnostics: &[&Diagnostic]) -> Verdict {
-    let failed_read = first_failed_read(facts);
+pub(super) fn decide(facts: &Facts) -> Decision {
+    let mut findings = findings(facts);
+    let unsupported = facts.unsupported.clone().map(Finding::Unsupported);
+    let failed_read = unsupported.or_else(|| first_failed_read(facts).cloned().map(Finding::Unread));
+    let verdict = verdict(facts, &findings, failed_read.as_ref());
+    // Operators that follow other rules may not owe the run.
+    if let Some(late) = owed_run(facts).filter(|owed| owed.is_late == Ok(true) && facts.unsupported.is_none()) {
+        findings.push(Finding::Overdue(Overdue {
+            since: late.since,
+            has_begun: late.has_begun,
+            causes: findings.iter().filter(|found| found.is_refusal()).map(ToString::to_string).collect(),
+            has_operator: facts.has_operator,
+        }));
+    }
+    findings.extend(failed_read.clone());
+    Decision { verdict, findings, failed_read }
+}
+
+/// The first rule that applies decides.
+fn verdict(facts: &Facts, findings: &[Finding], failed_read: Option<&Finding>) -> Verdict {
     // A workflow is only certain to be done if the results of its runs are known.
-    if failed_read.is_none()
-        && let Some(&done) = diagnostics.iter().find(|found| found.code == Code::Done)
-    {
-        return Verdict::Refused { reason: done.clone() };
-    }
-    if let Some(&refusal) = diagnostics.iter().find(|found| is_refusal(found)) {
+    let done = findings.iter().find(|found| matches!(found, Finding::Done { .. }) && failed_read.is_none());
+    if let Some(refusal) = done.or_else(|| findings.iter().find(|found| found.is_refusal())) {
         // A reverted run is repeated, unless a spent limit holds it.
-        let holds_retry =
-            |found: &&Diagnostic| found.code == Code::BudgetSpent && refusal.code == Code::LastRunReverted;
-        let reason = diagnostics.iter().copied().find(holds_retry).unwrap_or(refusal);
-        return Verdict::Refused { reason: reason.clone() };
-    }
-    if let Some(reason) = facts.unsupported.clone() {
-        return Verdict::Unknown { reason };
+        let is_revert = matches!(refusal, Finding::LastRunReverted { .. });
+        let spent = findings.iter().find(|found| is_revert && found.code() == Code::BudgetSpent);
+        return Verdict::Refused { reason: spent.unwrap_or(refusal).clone() };
     }
     if let Some(failed) = failed_read {
-        return Verdict::Unknown { reason: failed.diagnostic() };
+        return Verdict::Unknown { reason: failed.clone() };
     }
     if let Some(owed) = owed_run(facts) {
         return Verdict::Owed { since: owed.since, overdue: owed.is_late == Ok(true) };
     }
-    if let Some(due) = untried_run(facts) {
-        return Verdict::Unknown { reason: script_not_run(Some(due)) };
-    }
-    if let Some(missing) = missing_endpoint(facts) {
-        return Verdict::Unknown { reason: missing.diagnostic() };
-    }
-    Verdict::Waiting
+    let untried = untried_run(facts).map(|due| script_not_run(Some(due)));
+    untried.or_else(|| missing_endpoint(facts)).map_or(Verdict::Waiting, |reason| Verdict::Unknown { reason })
 }
 
-/// The diagnostics of all checks in their order, except for the script's predicted problems.
-fn findings(facts: &Facts) -> Vec<Diagnostic> {
-    let mut findings = facts.background.clone();
-    findings.extend(missing_endpoint(facts).map(FailedRead::diagnostic));
-    findings.extend_from_slice(&facts.steps.findings);
+/// The results of all checks. An operator's report comes last, because the others are more precise.
+fn findings(facts: &Facts) -> Vec<Finding> {
+    let mut findings = facts.standing.clone();
+    findings.extend(missing_endpoint(facts));
+    findings.extend(facts.steps.findings.iter().cloned().map(Finding::Checked));
     match &facts.script {
         ScriptCheck::NotRun => findings.push(script_not_run(untried_run(facts))),
-        ScriptCheck::Closed { note, .. } => findings.push(note.clone()),
+        ScriptCheck::Closed { note, .. } => findings.push(Finding::Checked(note.clone())),
         ScriptCheck::Skipped | ScriptCheck::Inconclusive(_) | ScriptCheck::Conclusive { .. } => {}
     }
-    findings.extend_from_slice(&facts.funds);
-    findings.extend(facts.feeds.iter().filter_map(FeedStatus::problem));
+    findings.extend(facts.funds.iter().cloned().map(Finding::Checked));
+    findings.extend(facts.feeds.iter().filter_map(FeedStatus::problem).map(Finding::Checked));
+    findings.extend(facts.predicted().iter().cloned().map(Finding::Predicted));
+    findings.extend(facts.reported.iter().cloned().map(Finding::Checked));
     findings
 }
 
@@ -117,8 +87,8 @@ fn first_failed_read(facts: &Facts) -> Option<&FailedRead> {
     failures.into_iter().flatten().next()
 }
 
-fn missing_endpoint(facts: &Facts) -> Option<&FailedRead> {
-    facts.unknown_due.as_ref().filter(|failed| **failed == FailedRead::OtherChain)
+fn missing_endpoint(facts: &Facts) -> Option<Finding> {
+    (facts.unknown_due == Some(FailedRead::OtherChain)).then_some(Finding::Unread(FailedRead::OtherChain))
 }
 
 /// The due run, if it is known to act: its dry run has work, its calls are declared, or it has begun.
@@ -138,20 +108,16 @@ fn untried_run(facts: &Facts) -> Option<&Due> {
     }
 }
 
-fn script_not_run(due: Option<&Due>) -> Diagnostic {
-    let Some(Due { since, is_late: Ok(true), .. }) = due else {
-        return Code::ScriptNotRun.note("its script was not run, so it is unknown whether a due run would fail");
-    };
-    let message = format!(
-        "nothing has executed since it was due at {}; its script was not run, so it is unknown whether it had anything to do",
-        date(*since)
-    );
-    Code::ScriptNotRun.note(message).with("due", *since)
+fn script_not_run(due: Option<&Due>) -> Finding {
+    Finding::ScriptNotRun { late_since: due.filter(|due| due.is_late == Ok(true)).map(|due| due.since) }
 }
 
 #[cfg(test)]
 mod tests {
     use std::assert_matches;
+
+    use ditto_evaluator::{Diagnostic, rendered};
+    use ditto_sandbox_api::outcome::Outcome;
 
     use super::*;
     use crate::model::outcome::Attempt;
@@ -175,7 +141,7 @@ mod tests {
     fn dry_run(problems: Vec<Diagnostic>) -> Attempted {
         let attempt = Attempt {
             block: 1,
-            outcome: "calls",
+            outcome: Outcome::Calls(Vec::new()),
             calls: Vec::new(),
             works: problems.is_empty(),
             problems: rendered(&problems),
@@ -203,11 +169,26 @@ mod tests {
         ScriptCheck::Conclusive { attempted: dry_run(problems), persists, budgets_renew: false, owed }
     }
 
-    fn unknown(failed: &FailedRead) -> Verdict {
-        Verdict::Unknown { reason: failed.diagnostic() }
+    fn decide(standing: &[Finding], facts: Facts) -> Decision {
+        super::decide(&Facts { standing: standing.to_vec(), ..facts })
     }
 
-    fn refused(reason: &Diagnostic) -> Verdict {
+    fn overdue(decision: &Decision) -> Option<&Overdue> {
+        decision
+            .findings
+            .iter()
+            .find_map(|found| if let Finding::Overdue(overdue) = found { Some(overdue) } else { None })
+    }
+
+    fn error(code: Code, message: &str) -> Finding {
+        Finding::Checked(code.error(message))
+    }
+
+    fn unknown(failed: &FailedRead) -> Verdict {
+        Verdict::Unknown { reason: Finding::Unread(failed.clone()) }
+    }
+
+    fn refused(reason: &Finding) -> Verdict {
         Verdict::Refused { reason: reason.clone() }
     }
 
@@ -220,11 +201,11 @@ mod tests {
         let failing = || Facts { incomplete: Some(FailedRead::Request(None)), ..declared(due(Ok(true))) };
         assert_eq!(decide(&[], failing()).verdict, unknown(&FailedRead::Request(None)));
 
-        let error = Code::Policy.error("refused");
+        let error = error(Code::Policy, "refused");
         let assessment = decide(std::slice::from_ref(&error), failing());
         assert_eq!(assessment.verdict, refused(&error));
         assert!(assessment.failed_read.is_some());
-        assert_eq!(assessment.overdue.unwrap().causes, ["refused"]);
+        assert_eq!(overdue(&assessment).unwrap().causes, ["refused"]);
     }
 
     #[test]
@@ -233,19 +214,22 @@ mod tests {
         let outside = |facts| Facts { unsupported: Some(reason.clone()), ..facts };
         for facts in [Facts::default(), declared(due(Ok(false))), declared(due(Ok(true)))] {
             let assessment = decide(&[], outside(facts));
-            assert_eq!(assessment.verdict, Verdict::Unknown { reason: reason.clone() });
-            assert!(assessment.overdue.is_none());
+            assert_eq!(assessment.verdict, Verdict::Unknown { reason: Finding::Unsupported(reason.clone()) });
+            assert!(overdue(&assessment).is_none());
         }
 
         // Its owner learns what the coming rules will refuse, and that they are not in force yet.
-        let error = Code::NoGasFunds.error("too little");
+        let error = error(Code::NoGasFunds, "too little");
         let assessment = decide(std::slice::from_ref(&error), outside(Facts::default()));
-        assert_eq!((assessment.verdict, assessment.failed_read), (refused(&error), Some(reason.clone())));
+        assert_eq!(
+            (assessment.verdict, assessment.failed_read),
+            (refused(&error), Some(Finding::Unsupported(reason.clone())))
+        );
     }
 
     #[test]
     fn done_precedes_an_error_unless_a_read_has_failed() {
-        let status = [Code::Policy.error("refused"), Code::Done.note("done")];
+        let status = [error(Code::Policy, "refused"), Finding::Done { executed: 1, earlier: 0 }];
         let failing = || Facts { unknown_past: Some(FailedRead::Progress), ..Facts::default() };
         assert_eq!(decide(&status, Facts::default()).verdict, refused(&status[1]));
         assert_eq!(decide(&status, failing()).verdict, refused(&status[0]));
@@ -253,32 +237,25 @@ mod tests {
     }
 
     #[test]
-    fn the_first_error_is_the_reason_and_an_overdue_run_is_none() {
-        let [of_status, background, steps, predicted] =
-            ["status", "background", "steps", "predicted"].map(|message| Code::Reverts.error(message));
-        let reason = |status: &[Diagnostic], background: &[Diagnostic], steps: &[Diagnostic]| {
+    fn the_first_error_is_the_reason() {
+        let [steps, predicted] = ["steps", "predicted"].map(|message| Code::Reverts.error(message));
+        let reason = |standing: &[Finding], steps: &[Diagnostic]| {
             let mut facts = scripted(due(Ok(false)), conclusive(vec![predicted.clone()], true, None));
-            facts.background = background.to_vec();
             facts.steps.findings = steps.to_vec();
-            decide(status, facts).verdict
+            decide(standing, facts).verdict
         };
-        let [of_status, background, steps] = [[of_status], [background], [steps]];
-        assert_eq!(reason(&of_status, &background, &steps), refused(&of_status[0]));
-        assert_eq!(reason(&[], &background, &steps), refused(&background[0]));
-        assert_eq!(reason(&[], &[], &steps), refused(&steps[0]));
-        assert_eq!(reason(&[Code::Overdue.error("late")], &[], &[]), refused(&predicted));
+        let steps = [steps];
+        assert_eq!(reason(&[Finding::Suspended], &steps), refused(&Finding::Suspended));
+        assert_eq!(reason(&[], &steps), refused(&Finding::Checked(steps[0].clone())));
+        assert_eq!(reason(&[], &[]), refused(&Finding::Predicted(predicted.clone())));
     }
 
     #[test]
     fn a_spent_budget_precedes_only_the_revert_whose_retry_it_holds() {
-        let spent = Code::BudgetSpent.error("spent");
-        let reason = |earlier: &Diagnostic| {
-            let mut facts = Facts { background: vec![earlier.clone()], ..declared(due(Ok(false))) };
-            facts.steps.findings = vec![spent.clone()];
-            decide(&[], facts).verdict
-        };
-        assert_eq!(reason(&Code::LastRunReverted.error("reverted")), refused(&spent));
-        assert_eq!(reason(&Code::NoGasFunds.error("too little")), refused(&Code::NoGasFunds.error("too little")));
+        let spent = error(Code::BudgetSpent, "spent");
+        let reason = |earlier: Finding| decide(&[earlier, spent.clone()], declared(due(Ok(false)))).verdict;
+        assert_eq!(reason(Finding::LastRunReverted { due: SINCE, reason: String::new() }), refused(&spent));
+        assert_eq!(reason(Finding::Suspended), refused(&Finding::Suspended));
     }
 
     #[test]
@@ -301,7 +278,7 @@ mod tests {
             facts.incomplete = failure(4);
             let assessment = decide(&[], facts);
             assert_eq!(assessment.verdict, unknown(expected));
-            assert_eq!(assessment.failed_read, Some(expected.diagnostic()));
+            assert_eq!(assessment.failed_read, Some(Finding::Unread(expected.clone())));
         }
     }
 
@@ -310,7 +287,7 @@ mod tests {
         let missing = || Facts { unknown_due: Some(FailedRead::OtherChain), ..Facts::default() };
         let assessment = decide(&[], missing());
         assert_eq!(assessment.verdict, unknown(&FailedRead::OtherChain));
-        assert_eq!(assessment.findings, [FailedRead::OtherChain.diagnostic()]);
+        assert_eq!(assessment.findings, [Finding::Unread(FailedRead::OtherChain)]);
         assert_eq!(assessment.failed_read, None);
 
         let failing = Facts { incomplete: Some(FailedRead::Code(None)), ..missing() };
@@ -320,15 +297,18 @@ mod tests {
     #[test]
     fn a_script_that_was_not_run_is_owed_only_once_it_has_begun() {
         let untried = decide(&[], scripted(due(Ok(true)), ScriptCheck::NotRun));
-        assert_matches!(&untried.verdict, Verdict::Unknown { reason } if reason.code == Code::ScriptNotRun);
-        assert!(untried.overdue.is_none() && untried.failed_read.is_none());
+        assert_matches!(
+            &untried.verdict,
+            Verdict::Unknown { reason: Finding::ScriptNotRun { late_since: Some(SINCE) } }
+        );
+        assert!(overdue(&untried).is_none() && untried.failed_read.is_none());
 
         let begun = scripted(Due { has_begun: true, ..due(Ok(true)) }, ScriptCheck::NotRun);
         assert_eq!(decide(&[], begun).verdict, Verdict::Owed { since: SINCE, overdue: true });
 
         let idle = decide(&[], Facts { due: None, ..scripted(due(Ok(true)), ScriptCheck::NotRun) });
         assert_eq!(idle.verdict, Verdict::Waiting);
-        assert_eq!(idle.findings[0].code, Code::ScriptNotRun);
+        assert_eq!(idle.findings[0].code(), Code::ScriptNotRun);
     }
 
     #[test]
@@ -344,18 +324,18 @@ mod tests {
     }
 
     #[test]
-    fn an_inconclusive_dry_run_is_shown_and_predicts_nothing() {
+    fn an_inconclusive_dry_run_predicts_nothing() {
         let script = ScriptCheck::Inconclusive(dry_run(vec![Code::Reverts.error("reverts")]));
         let facts = Facts { incomplete: Some(FailedRead::Request(None)), ..scripted(due(Ok(true)), script) };
         let assessment = decide(&[], facts);
         assert_eq!(assessment.verdict, unknown(&FailedRead::Request(None)));
-        assert!(assessment.attempted.is_some() && assessment.predicted.is_empty() && assessment.overdue.is_none());
+        assert_eq!(assessment.findings, [Finding::Unread(FailedRead::Request(None))]);
     }
 
     #[test]
     fn nothing_is_overdue_if_the_code_cannot_be_read() {
         let begun = Due { has_begun: true, ..due(Ok(true)) };
         let facts = Facts { due: Some(begun), incomplete: Some(FailedRead::Code(None)), ..Facts::default() };
-        assert!(decide(&[], facts).overdue.is_none());
+        assert!(overdue(&decide(&[], facts)).is_none());
     }
 }

@@ -1,5 +1,8 @@
 //! Asks the evaluator which run is due now, and whether one was due long enough ago to be overdue.
 
+use crate::chain::network::Network;
+use crate::chain::recent;
+use crate::chain::session_id::SessionId;
 use std::sync::Arc;
 
 use ditto_chain::RpcError;
@@ -76,7 +79,9 @@ impl<'a> DueRun<'a> {
         let expires = due.since.saturating_add(found.options().late_hours * HOUR);
         let renewal = status.grant.as_ref().and_then(|grant| grant.awaited_renewal(due.since, network.block.timestamp));
         due.renewal = renewal.filter(|renewal| latest < *renewal && *renewal < expires);
-        if due.renewal.is_some() {
+        if due.renewal.is_some()
+            || (due.is_open && due.is_late == Ok(true) && is_resumed(network, &found, latest).await)
+        {
             due.is_late = Ok(false);
         }
         Ok(Some(due))
@@ -106,7 +111,7 @@ impl<'a> DueRun<'a> {
         let present = acting(chains.due_now(&past).await.map_err(|Unknown| failed_read(failed_request(chains)))?);
         let reads_chain = workflow.chains().next().is_some();
         let owed = present.as_ref().map(|present| &present.owed);
-        let has_begun = owed.and_then(|owed| owed.progress.as_ref()).is_some_and(|progress| progress.first.is_some());
+        let has_begun = owed.is_some_and(Owed::has_begun);
         let run = |slot: Slot, is_late: Result<bool, FailedRead>| {
             let start = schedule.start_seconds(slot);
             let since = if has_begun { start } else { found.due_dates().seconds(start.cast_signed()) };
@@ -150,4 +155,11 @@ impl<'a> DueRun<'a> {
 /// The request whose failure has left the evaluator without a result.
 fn failed_request(chains: &Chains<'_>) -> Option<RpcError> {
     chains.failure()?.request()
+}
+
+/// Whether a pause has ended after this Unix time, so that operators have had too little time for a missed run.
+async fn is_resumed(network: &Network, found: &Found, time: u64) -> bool {
+    // If the search fails, the run stays overdue.
+    found.session.as_ref().is_some_and(|session| session.validAfter.to::<u64>() > time)
+        || recent::session_change(network, SessionId::from(&found.workflow)).await.is_ok_and(|at| at > Some(time))
 }

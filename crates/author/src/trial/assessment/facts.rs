@@ -1,5 +1,7 @@
 //! The results of an assessment's reads and dry runs, as plain data.
 
+use super::finding::Finding;
+use crate::chain::reverts::SpentLimit;
 use ditto_evaluator::Diagnostic;
 
 use super::due_run::DueRun;
@@ -10,9 +12,9 @@ use crate::chain::feed_status::FeedStatus;
 use crate::chain::run_gas::RunGas;
 use crate::trial::summary::Summary;
 
-/// Everything that the verdict depends on, besides the status's own diagnostics. A check that was skipped leaves its default.
+/// Everything that the verdict depends on. A check that was skipped leaves its default.
 #[derive(Default)]
-pub(super) struct Facts {
+pub(crate) struct Facts {
     /// Whether the view knows an operator's URL. Otherwise the report of an overdue run suggests naming one.
     pub has_operator: bool,
     /// Set if the network does not run workflows by this release's rules.
@@ -21,8 +23,10 @@ pub(super) struct Facts {
     pub stale_head: Option<FailedRead>,
     /// Set if the result or the progress of the last run is unknown.
     pub unknown_past: Option<FailedRead>,
-    /// A revert of the last execution, and triggers that wait too long or not at all.
-    pub background: Vec<Diagnostic>,
+    /// What needs no dry run: its state, its last results, and triggers that wait too long or not at all.
+    pub standing: Vec<Finding>,
+    /// The state that its script has saved, as JSON text.
+    pub saved_state: Option<String>,
     pub due: Option<Due>,
     /// Why it is unknown whether a run is due.
     pub unknown_due: Option<FailedRead>,
@@ -42,7 +46,7 @@ pub(super) struct Facts {
 
 /// The timing of a due run.
 #[derive(Clone)]
-pub(super) struct Due {
+pub(crate) struct Due {
     /// Its due time, or that of its last operation if it has begun, in Unix seconds.
     pub since: u64,
     pub has_begun: bool,
@@ -59,8 +63,11 @@ impl From<&DueRun<'_>> for Due {
 
 /// The result of checking the policy, the session's limits and the declared calls.
 #[derive(Default)]
-pub(super) struct StepsCheck {
+pub(crate) struct StepsCheck {
+    /// The most important one first.
     pub findings: Vec<Diagnostic>,
+    /// The daily limit that one of them reports.
+    pub spent: Option<SpentLimit>,
     pub gas: Option<RunGas>,
     /// A failed request that may hide further problems.
     pub incomplete: Option<FailedRead>,
@@ -68,7 +75,7 @@ pub(super) struct StepsCheck {
 
 /// The result of dry-running the script.
 #[derive(Default)]
-pub(super) enum ScriptCheck {
+pub(crate) enum ScriptCheck {
     /// The workflow has no script, no run is expected, or no dry run was possible.
     #[default]
     Skipped,
@@ -91,15 +98,33 @@ pub(super) enum ScriptCheck {
 
 impl Facts {
     /// The problems that the script's dry run predicts for the next run.
-    pub(super) fn predicted(&self) -> &[Diagnostic] {
+    pub(crate) fn predicted(&self) -> &[Diagnostic] {
         match &self.script {
             ScriptCheck::Conclusive { attempted, persists: true, .. } => &attempted.problems,
             _ => &[],
         }
     }
 
+    /// The dry run of its script, if one was needed.
+    pub(crate) fn attempted(&self) -> Option<&Attempted> {
+        match &self.script {
+            ScriptCheck::Skipped | ScriptCheck::NotRun => None,
+            ScriptCheck::Inconclusive(attempted)
+            | ScriptCheck::Closed { attempted, .. }
+            | ScriptCheck::Conclusive { attempted, .. } => Some(attempted),
+        }
+    }
+
+    /// Whether today's budgets renew before the next run.
+    pub(crate) fn budgets_renew(&self) -> bool {
+        match self.script {
+            ScriptCheck::Conclusive { budgets_renew, .. } => budgets_renew,
+            _ => self.outlook.renews,
+        }
+    }
+
     /// The gas of the next run, if it was measured.
-    pub(super) fn gas(&self) -> Option<RunGas> {
+    pub(crate) fn gas(&self) -> Option<RunGas> {
         match &self.script {
             ScriptCheck::Conclusive { attempted, .. } => attempted.gas,
             _ => self.steps.gas,

@@ -11,8 +11,6 @@ use crate::model::units::date;
 
 /// The head's timestamp may be this far from the clock. Public chains miss a few blocks at most.
 const CLOCK_TOLERANCE_SECONDS: u64 = 120;
-/// The diagnostic's value `unknown` for [`FailedRead::OtherChain`].
-pub(super) const OTHER_CHAIN: &str = "chain";
 
 /// A fact that could not be read. A variant has the request's error if a request has failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -91,7 +89,7 @@ impl FailedRead {
             Self::Events(_) => lacks_history("events"),
             Self::Triggers(_) => lacks_history("triggers"),
             Self::Lateness => lacks_history("lateness"),
-            Self::OtherChain => unknown(OTHER_CHAIN).command(Join::Colon, "name one with `--rpc CHAIN=URL`"),
+            Self::OtherChain => unknown("chain").command(Join::Colon, "name one with `--rpc CHAIN=URL`"),
             Self::Code(_) | Self::Request(_) | Self::DryRun(_) => unknown("run"),
             Self::HeadBehind { timestamp, .. } | Self::HeadAhead { timestamp, .. } => {
                 Code::StaleChain.warning(&message).with("timestamp", *timestamp)

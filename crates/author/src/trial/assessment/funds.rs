@@ -1,6 +1,5 @@
 //! Warns in advance that funds will not cover a workflow's next payment, also before its first one is due.
 
-use alloy::primitives::U256;
 use ditto_chain::RpcError;
 use ditto_evaluator::{Code, Diagnostic, Join, Severity};
 use ditto_workflow::policy::account;
@@ -62,9 +61,8 @@ pub(super) async fn check_budget(
 ) -> Result<Option<Diagnostic>, RpcError> {
     let session = SessionId::from(&status.found.workflow);
     let permissions = Permissions::read(network, session, summary.decoder.clone()).await?;
-    let calls = summary.calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
     // Calls that an unspent budget would refuse too have another problem.
-    let spent = permissions.refusal(calls, None).today.filter(|refusal| refusal.code == Code::BudgetSpent);
+    let spent = permissions.refusal(&summary.calls, None).today.filter(|refusal| refusal.code == Code::BudgetSpent);
     Ok(spent.map(|spent| spent.with_severity(Severity::Warning)))
 }
 

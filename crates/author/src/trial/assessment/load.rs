@@ -1,6 +1,13 @@
 //! Loads the facts of an assessment. It skips the requests that earlier results have made pointless.
 
+use super::finding::Finding;
+use super::standing;
+use crate::chain::network::Network;
+use crate::chain::published::Found;
+use crate::chain::{operator, saved_state};
+use ditto_chain::RpcError;
 use ditto_evaluator::{Code, Diagnostic, Join, rendered};
+use ditto_workflow::state::Store;
 
 use super::due_run::DueRun;
 use super::facts::{Due, Facts, ScriptCheck, StepsCheck};
@@ -24,22 +31,36 @@ use crate::trial::first_attempt::closed_note;
 use crate::trial::hazards::old_state;
 use crate::trial::summary::Summary;
 
-/// Reads what is needed to assess a workflow. One that has ended needs no requests.
-pub(super) async fn load(scope: &Scope<'_>, status: &WorkflowStatus, memory: &mut Memory) -> Facts {
+/// Reads what is needed to assess a workflow.
+pub(super) async fn load(
+    scope: &Scope<'_>,
+    status: &WorkflowStatus,
+    operator: &operator::Report,
+    memory: &mut Memory,
+) -> Facts {
     let network = scope.network;
-    let facts = Facts {
+    let mut facts = Facts {
+        standing: standing::hindrances(network, status).await,
         has_operator: network.operator.is_some(),
         unknown_past: unknown_past(status),
-        reported: if status.state == State::Active { scope.reported.to_vec() } else { Vec::new() },
+        reported: if status.state == State::Active { operator.problems() } else { Vec::new() },
         ..Facts::default()
     };
+    facts.standing.extend(standing::unconfirmed(status));
+    if scope.is_detailed || !status.state.is_over() {
+        match read_saved_state(network, &status.found).await {
+            Ok(saved) => facts.saved_state = saved,
+            Err(error) if error.is::<RpcError>() => facts.incomplete = Some(FailedRead::Request(rpc_cause(&error))),
+            Err(error) => facts.standing.push(Finding::Checked(Code::SavedState.error(error.to_string()))),
+        }
+    }
     if status.state.is_over() {
         return facts;
     }
     let mut loader = Loader { scope, status, memory, facts };
     let loaded = Box::pin(loader.run_checks()).await;
     let stale_head = check_head(&network.rpc, network.block).await;
-    Facts { incomplete: loaded.err(), stale_head, ..loader.facts }
+    Facts { incomplete: loaded.err().or(loader.facts.incomplete), stale_head, ..loader.facts }
 }
 
 struct Loader<'a> {
@@ -54,7 +75,7 @@ impl<'a> Loader<'a> {
     async fn run_checks(&mut self) -> Result<(), FailedRead> {
         let Self { scope, status, .. } = *self;
         let network = scope.network;
-        self.facts.background.extend(last_revert(status));
+        self.facts.standing.extend(last_revert(status));
         let workflow = status.found.for_operators();
         self.facts.feeds = FeedStatus::read_all(&workflow, network.rpc.chain(), network.operator.as_deref()).await;
         let unsupported = Unsupported::find(&network.rpc, &network.contracts, &network.block).await?;
@@ -62,9 +83,11 @@ impl<'a> Loader<'a> {
         if unsupported == Some(Unsupported::Contracts) {
             return Ok(());
         }
-        self.facts.background.extend(old_state::check(network, &workflow).await);
+        self.facts.standing.extend(old_state::check(network, &workflow).await.into_iter().map(Finding::Checked));
         let unchosen = wait::not_chosen(&workflow, network.rpc.chain());
-        self.facts.background.extend(unchosen.map(|found| found.prefixed("publish it again, because ")));
+        self.facts
+            .standing
+            .extend(unchosen.map(|found| Finding::Checked(found.prefixed("publish it again, because "))));
         // The other checks are still useful if it is unknown whether a run is due.
         let due = self.read_due_run().await.unwrap_or_else(|failed| {
             self.facts.unknown_due = Some(failed);
@@ -77,7 +100,7 @@ impl<'a> Loader<'a> {
             published::code(network, &status.found).await.map_err(|error| FailedRead::Code(rpc_cause(&error)))?;
         let summary = Summary::with_code(network, status, scope.decoder, &code, self.facts.outlook.is_expected).await;
         self.facts.summary = Some(summary.clone());
-        self.facts.steps = self.check_steps(&summary).await?;
+        self.facts.steps = self.check_steps(&code, &summary).await?;
         if !summary.is_certain && status.state == State::Active {
             self.facts.script = self.check_script(&code, due).await?;
         }
@@ -98,7 +121,7 @@ impl<'a> Loader<'a> {
         Ok(due)
     }
 
-    async fn check_steps(&self, summary: &Summary) -> Result<StepsCheck, FailedRead> {
+    async fn check_steps(&self, code: &[u8], summary: &Summary) -> Result<StepsCheck, FailedRead> {
         let Self { scope, status, .. } = *self;
         let Some(policy) = &status.found.policy else { return Ok(StepsCheck::default()) };
         let outlook = self.facts.outlook;
@@ -110,16 +133,17 @@ impl<'a> Loader<'a> {
             Depth::Simulated
         };
         let calls = if summary.is_certain { &summary.calls[..] } else { &[] };
-        let steps = Steps { network: scope.network, found: &status.found, policy, calls, decoder: &summary.decoder };
-        let judged = Box::pin(steps.judge(depth)).await?;
-        let lasting = judged.problems.into_iter().find(|problem| !outlook.may_pass(problem, calls));
-        let mut findings = Vec::from_iter(lasting.map(|problem| self.explain(problem, judged.spent)));
+        let steps =
+            Steps { network: scope.network, found: &status.found, code, policy, calls, decoder: &summary.decoder };
+        let StepsCheck { findings: problems, spent, gas, incomplete } = Box::pin(steps.check(depth)).await?;
+        let lasting = problems.into_iter().find(|problem| !outlook.may_pass(problem, calls));
+        let mut findings = Vec::from_iter(lasting.map(|problem| self.explain(problem, spent)));
         if let Some(shortfall) = &summary.shortfall {
             // A script may pay less than before, or wait for funds.
             let report = if summary.is_certain { Code::error } else { Code::warning };
             findings.push(report(Code::LacksFunds, shortfall));
         }
-        Ok(StepsCheck { findings, gas: judged.gas, incomplete: judged.incomplete })
+        Ok(StepsCheck { findings, spent, gas, incomplete })
     }
 
     async fn check_script(&mut self, code: &[u8], mut due: Option<DueRun<'a>>) -> Result<ScriptCheck, FailedRead> {
@@ -224,8 +248,8 @@ impl<'a> Loader<'a> {
 
     /// Whether an error is known already. The script's predicted problems do not count.
     fn is_refused(&self) -> bool {
-        let Facts { background, steps, .. } = &self.facts;
-        self.status.diagnostics.iter().chain(background).chain(&steps.findings).any(Diagnostic::is_error)
+        let Facts { standing, steps, .. } = &self.facts;
+        standing.iter().any(Finding::is_refusal) || steps.findings.iter().any(Diagnostic::is_error)
     }
 }
 
@@ -242,11 +266,19 @@ fn unknown_past(status: &WorkflowStatus) -> Option<FailedRead> {
     matters.then(|| FailedRead::LastResult(cause.request()))
 }
 
-fn last_revert(status: &WorkflowStatus) -> Option<Diagnostic> {
+fn last_revert(status: &WorkflowStatus) -> Option<Finding> {
     let last = status.executions.first()?;
     if status.state != State::Active || last.ended != Ended::Reverted {
         return None;
     }
-    let reason = last.reason.as_deref().unwrap_or("without saying why");
-    Some(Code::LastRunReverted.error(format!("its last execution reverted: {reason}")).with("due", last.due))
+    let reason = last.reason.as_deref().unwrap_or("without saying why").to_owned();
+    Some(Finding::LastRunReverted { due: last.due, reason })
+}
+
+async fn read_saved_state(network: &Network, found: &Found) -> anyhow::Result<Option<String>> {
+    if !found.options().state {
+        return Ok(None);
+    }
+    let store = Store { registry: network.contracts.registry, session_key: found.workflow.sessionKey };
+    Ok(saved_state::text(&saved_state::read(&network.rpc, network.block.hash, found.workflow.account, store).await?))
 }

@@ -1,5 +1,8 @@
 //! What a watcher keeps between two assessments of a workflow.
 
+use super::Report;
+use crate::model::state::State;
+use crate::trial::losses::Losses;
 use ditto_protocol::clock::Slot;
 
 use super::due_run::DueRun;
@@ -10,12 +13,27 @@ use crate::chain::inspect::WorkflowStatus;
 /// comes first.
 const REPEAT_SECONDS: u64 = 600;
 
+/// Without a new operation, the search for expired events and due times is repeated after this many seconds.
+const LOSSES_SECONDS: u64 = 600;
+
 #[derive(Debug, Default)]
 pub(crate) struct Memory {
+    /// The situation of the last complete search for losses.
+    searched: Option<SearchKey>,
     last_operation: Option<Slot>,
     /// Since when every assessment has found its conditions true.
     holds_since: Option<u64>,
     pub(super) cached: Option<CachedRun>,
+}
+
+/// A workflow's losses are searched again when any of these changes, or it has a new operation.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct SearchKey {
+    /// The time, in units of [`LOSSES_SECONDS`]. `None` once the workflow has ended.
+    period: Option<u64>,
+    state: State,
+    /// A run also stops being overdue when it expires.
+    is_well: bool,
 }
 
 /// The last dry run, and the situation in which it was made.
@@ -47,6 +65,20 @@ impl Memory {
         if due.since <= latest {
             due.is_late = Ok(true);
         }
+    }
+
+    /// The present situation, if losses must be searched. Those of a cancelled version are reported for its successor.
+    pub(super) fn next_search(&self, report: &Report, now: u64, is_detailed: bool) -> Option<SearchKey> {
+        let state = report.status.state;
+        let period = (!state.is_over()).then_some(now / LOSSES_SECONDS);
+        let key = SearchKey { period, state, is_well: report.verdict.is_well() };
+        ((is_detailed || state != State::Cancelled) && self.searched.as_ref() != Some(&key)).then_some(key)
+    }
+
+    /// Saves the next search, unless this one was incomplete, or a run gives up its items before then.
+    pub(super) fn record_search(&mut self, key: SearchKey, losses: &Losses, now: u64) {
+        let next = key.period.map_or(u64::MAX, |_| now + LOSSES_SECONDS);
+        self.searched = (!losses.is_incomplete && !losses.has_deadline_by(next)).then_some(key);
     }
 
     /// The last dry run, if it is still current and has found nothing wrong.

@@ -12,7 +12,7 @@ use crate::model::erc20::transferFromCall;
 use crate::model::sentence::Payments;
 
 #[derive(Clone, Copy, Default)]
-pub(super) struct Outlook {
+pub(crate) struct Outlook {
     /// Whether a run is due or scheduled. Until other triggers fire, the funds may still arrive.
     pub is_expected: bool,
     /// Whether today's budgets renew before it.

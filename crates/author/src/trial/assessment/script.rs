@@ -21,6 +21,14 @@ use crate::trial::first_attempt::{Attempts, EarlierRun, FirstAttempt, first_atte
 /// Dry-runs a script. It is a function pointer, so that the dapps' module does not link the code for that.
 pub(crate) type RunScript = for<'a> fn(ScriptRun<'a>) -> BoxFuture<'a, anyhow::Result<Attempted>>;
 
+/// The means to dry-run scripts.
+#[derive(Clone, Copy)]
+pub(crate) struct Scripts<'a> {
+    pub run: RunScript,
+    /// Endpoints of other chains.
+    pub nodes: &'a [RpcFlag],
+}
+
 /// The input of a dry run.
 #[derive(Clone)]
 pub(crate) struct ScriptRun<'a> {
@@ -74,8 +82,8 @@ impl Attempted {
     }
 
     /// Whether the script makes calls or fails, as opposed to having nothing to do.
-    pub(super) fn acts(&self) -> bool {
-        self.attempt.outcome != Outcome::NothingToDo.kind()
+    pub(crate) fn acts(&self) -> bool {
+        self.attempt.outcome != Outcome::NothingToDo
     }
 
     /// Fails unless the script and the evaluator have both finished. Only then do its problems count.

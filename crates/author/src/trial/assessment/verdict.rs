@@ -1,10 +1,8 @@
 //! The four results of an assessment.
 
-use ditto_evaluator::{Code, Diagnostic};
+use super::failed_read::FailedRead;
+use super::finding::Finding;
 use serde::Serialize;
-
-use super::failed_read::OTHER_CHAIN;
-use crate::model::state::State;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
@@ -19,10 +17,10 @@ pub(crate) enum Verdict {
     },
     /// Operators do not execute it, or would not execute its next run.
     Refused {
-        reason: Diagnostic,
+        reason: Finding,
     },
     Unknown {
-        reason: Diagnostic,
+        reason: Finding,
     },
 }
 
@@ -34,22 +32,20 @@ impl Verdict {
         match self {
             Self::Waiting => true,
             Self::Owed { overdue, .. } => !overdue,
-            Self::Refused { reason } => reason.code == Code::Done,
-            Self::Unknown { reason } => reason.code == Code::ScriptNotRun,
+            Self::Refused { reason } => matches!(reason, Finding::Done { .. }),
+            Self::Unknown { reason } => matches!(reason, Finding::ScriptNotRun { .. }),
         }
     }
 
-    /// The reason, if it is unknown only because the view has no endpoint for another chain.
-    #[must_use]
-    pub(crate) fn missing_endpoint(&self) -> Option<&Diagnostic> {
-        let Self::Unknown { reason } = self else { return None };
-        (reason.values.get("unknown")? == OTHER_CHAIN).then_some(reason)
+    /// Whether it is unknown only because the view has no endpoint for another chain.
+    pub(crate) fn lacks_endpoint(&self) -> bool {
+        *self == Self::Unknown { reason: Finding::Unread(FailedRead::OtherChain) }
     }
 
     /// Whether a command exits with 0. Endpoints of other chains are optional.
     #[must_use]
     pub(crate) fn passes(&self) -> bool {
-        self.is_well() || self.missing_endpoint().is_some()
+        self.is_well() || self.lacks_endpoint()
     }
 
     /// Whether a check that the view needs has failed, or was not possible.
@@ -58,43 +54,36 @@ impl Verdict {
         matches!(self, Self::Unknown { .. }) && !self.is_well()
     }
 
-    /// A workflow's state in a heading.
-    #[must_use]
-    pub(crate) fn label(&self, state: State, is_failing: bool) -> &'static str {
-        if self.is_unchecked() && state == State::Active && !is_failing {
-            "active, health unknown"
-        } else {
-            state.label(is_failing)
-        }
-    }
-
     /// Replaces the reason's remedy by the one for a view without commands.
     pub(crate) fn for_dapp(mut self) -> Self {
         if let Self::Refused { reason } | Self::Unknown { reason } = &mut self {
-            *reason = reason.clone().for_dapp();
+            *reason = Finding::Checked(reason.diagnostic().for_dapp());
         }
         self
     }
 }
 
-/// Whether only the script could show if the next run works, and the view has not run it.
-pub(crate) fn is_untried(findings: &[Diagnostic]) -> bool {
-    findings.iter().any(|found| found.code == Code::ScriptNotRun)
-}
-
-/// Whether a finding prevents the next run. An overdue run is only a symptom.
-pub(super) fn is_refusal(found: &Diagnostic) -> bool {
-    found.is_error() && found.code != Code::Overdue
+/// How a view rates a workflow.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Health {
+    Working,
+    /// The chain shows no problem, but the view has not run its script.
+    Untried,
+    /// A check has failed, or was not possible.
+    Unknown,
+    /// It has ended, or is paused or suspended.
+    Stopped,
+    /// It should run, but does not work.
+    Failing,
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::trial::assessment::failed_read::FailedRead;
 
     #[test]
     fn only_a_missing_endpoint_is_unknown_without_failing_a_command() {
-        let unknown = |failed: FailedRead| Verdict::Unknown { reason: failed.diagnostic() };
+        let unknown = |failed: FailedRead| Verdict::Unknown { reason: Finding::Unread(failed) };
         assert!(unknown(FailedRead::OtherChain).passes());
         assert!(!unknown(FailedRead::OtherChain).is_well());
         for failed in [

@@ -7,12 +7,12 @@ use ditto_evaluator::Built;
 const UNMEASURED_GAS: u64 = 32_000;
 /// Without a deposit, a dry run creates its storage slot twice: for the prefund and for the refund. Real runs find the
 /// refund of the operation that published them.
-pub(super) const EMPTY_DEPOSIT_GAS: u64 = 37_000;
+pub(crate) const EMPTY_DEPOSIT_GAS: u64 = 37_000;
 /// EntryPoint v0.7 charges this percentage of an operation's unused call gas.
 const PENALTY_PERCENT: u64 = 10;
 
 /// The gas that an operation's payer is charged for, without a surcharge.
-pub(super) fn charged_gas(built: &Built) -> u64 {
+pub(crate) fn charged_gas(built: &Built) -> u64 {
     let operation = &built.task.op;
     let measured = built.gas_used.saturating_sub(UNMEASURED_GAS).max(built.call_gas_used);
     let penalty = operation.call_gas.saturating_sub(built.call_gas_used) * PENALTY_PERCENT / 100;
@@ -20,7 +20,7 @@ pub(super) fn charged_gas(built: &Built) -> u64 {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Estimate {
+pub(crate) struct Estimate {
     pub operations: u64,
     /// Without their surcharges.
     pub gas: u64,
@@ -29,7 +29,7 @@ pub(super) struct Estimate {
 impl Estimate {
     /// Estimates the cost of `open` items from operations for different parts of the list. The module searches a session's recipients in
     /// order, so the last items can cost three times as much as the first.
-    pub(super) fn from_operations(open: u64, samples: &[&Built]) -> Option<Self> {
+    pub(crate) fn from_operations(open: u64, samples: &[&Built]) -> Option<Self> {
         let sample = |built: &&Built| {
             let items = built.trailer.part.as_ref()?.keys().count() as u64;
             (items > 0).then_some((items, charged_gas(built)))

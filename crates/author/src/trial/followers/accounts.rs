@@ -112,8 +112,9 @@ async fn run(
 
 /// Why a dry run may not predict the next run.
 fn uncertainty(tried: &Attempted) -> Option<&'static str> {
-    let machine_failures = [RunOutcome::ReadFailed, RunOutcome::TimedOut, RunOutcome::Crashed];
-    if tried.is_incomplete || machine_failures.iter().any(|outcome| outcome.kind() == tried.attempt.outcome) {
+    if tried.is_incomplete
+        || matches!(tried.attempt.outcome, RunOutcome::ReadFailed | RunOutcome::TimedOut | RunOutcome::Crashed)
+    {
         return Some("the dry run did not finish, which may be due to the endpoint or this machine");
     }
     (!tried.attempt.works && !tried.attempt.tells).then_some("it is not due, and may work when its trigger fires")
@@ -127,7 +128,7 @@ fn judge(tried: &Attempted) -> Option<Outcome> {
     if uncertainty(tried).is_some() {
         return Some(Outcome::Unknown);
     }
-    let is_idle = tried.attempt.outcome == RunOutcome::NothingToDo.kind();
+    let is_idle = tried.attempt.outcome == RunOutcome::NothingToDo;
     tried.attempt.works.then_some(if is_idle { Outcome::Idle } else { Outcome::Works })
 }
 

@@ -1,21 +1,20 @@
 //! Searches for the events that expired without a run, and for those that still wait in an unfinished one.
 
+use super::Search;
+use super::loss::{Loss, Lost, naming_note};
+use super::report::Losses;
+use crate::trial::assessment::Scripts;
 use ditto_evaluator::{Key, Owed, Progress, Unknown};
 use ditto_protocol::clock::Slot;
 use ditto_sandbox_api::event::{Event, next_run};
 use ditto_workflow::registry::declared_calls;
 
-use super::report::{Loss, Losses};
-use super::{Search, naming_note};
 use crate::chain::history::Chains;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::items::beginnings;
 use crate::chain::network::Network;
-use crate::chain::nodes::RpcFlag;
 use crate::model::state::State;
-use crate::model::units::{counted, date};
 use crate::trial::assessment::ScriptRun;
-use crate::trial::attempt;
 use crate::trial::open_items::OpenList;
 
 /// Expired events are searched in at most this many runs, because each needs several requests.
@@ -41,23 +40,23 @@ impl Losses {
             self.is_incomplete |= !ends.iter().all(is_known);
             ends.retain(is_known);
         }
-        let Ok(chains) = chains.with_sources(search.nodes.unwrap_or_default()).await else {
+        let Ok(chains) = chains.with_sources(search.nodes).await else {
             self.is_incomplete = true;
             return;
         };
         for end in ends {
-            self.add_expired(network, status, &chains, code, search.nodes, end).await;
+            self.add_expired(network, status, &chains, code, search.scripts, end).await;
         }
         self.add_open_events(&chains).await;
         self.is_incomplete |= chains.lacks_events();
         if !search.names_items {
             return;
         }
-        let Some(nodes) = search.nodes else { return };
+        let Some(scripts) = search.scripts else { return };
         for loss in &mut self.given_up {
-            let Some(list) = &loss.list else { continue };
-            let named = list.items(network, &chains, nodes).await;
-            loss.text += &naming_note(&named);
+            let Lost::Events { list: Some(list), .. } = &loss.what else { continue };
+            let named = list.items(network, &chains, scripts).await;
+            loss.naming_note = naming_note(&named);
             loss.items = named.map_or_default(|open| open.list.iter().map(|item| item.key.to_string()).collect());
         }
     }
@@ -69,52 +68,30 @@ impl Losses {
         status: &WorkflowStatus,
         chains: &Chains<'_>,
         code: &[u8],
-        nodes: Option<&[RpcFlag]>,
+        scripts: Option<Scripts<'_>>,
         end: Slot,
     ) {
         let Ok(Expired { events, list }) = expired_before(chains, end).await else {
             self.is_incomplete = true;
             return;
         };
-        let Some((first, last)) = events.first().zip(events.last()) else { return };
+        let Some(first) = events.first() else { return };
         let may_be_ignored = list.is_none() && declared_calls(code).is_none();
         if may_be_ignored
-            && let Some(nodes) = nodes
-            && is_ignored(network, status, code, nodes, &events).await
+            && let Some(scripts) = scripts
+            && is_ignored(network, status, code, scripts, &events).await
         {
             return;
         }
         let from = chains.time_of(first).await.unwrap_or_default();
-        let mut text = format!(
-            "{} expired without a run, from {} (block {} of chain {}) to block {} of chain {}",
-            counted(events.len(), "event"),
-            date(from),
-            first.block_number,
-            first.chain_id,
-            last.block_number,
-            last.chain_id,
-        );
-        if let Some(list) = &list {
-            text += &format!(
-                ". Some are paid: the list for the first {} was executed except for {}. Check `workflow status --csv \
-                 FILE` before you pay any by hand",
-                list.events.len(),
-                counted(list.open as usize, "item")
-            );
-        }
-        let is_uncertain = may_be_ignored && nodes.is_none();
-        if is_uncertain {
-            text += ". The script was not run, and may have had nothing to do for them";
-        }
         if end == chains.slot
             && let Some(progress) = &mut self.progress
         {
             progress.finished = true;
         }
-        let count = events.len() as u64;
-        let unlisted = events.iter().filter(|event| list.as_ref().is_none_or(|list| !list.events.contains(event)));
-        let events = unlisted.map(|event| Key::from_event(event).to_string()).collect();
-        self.given_up.push(Loss { code: "events", count, from, text, events, is_uncertain, list, ..Loss::default() });
+        let count = events.len();
+        let loss = Loss::new(Lost::Events { expired: events, list }, count, from);
+        self.given_up.push(Loss { is_uncertain: may_be_ignored && scripts.is_none(), ..loss });
     }
 
     /// A script receives a limited number of events at once, so its list may cover only a part of the run.
@@ -160,7 +137,7 @@ async fn is_ignored(
     network: &Network,
     status: &WorkflowStatus,
     code: &[u8],
-    nodes: &[RpcFlag],
+    Scripts { run, nodes }: Scripts<'_>,
     events: &[Event],
 ) -> bool {
     let (first, rest) = next_run(events);
@@ -168,7 +145,6 @@ async fn is_ignored(
         return false;
     }
     let owed = Owed { logs: first.into(), progress: Some(Progress::default().into()), ..Owed::default() };
-    let tried =
-        attempt::dry_run(ScriptRun { network, nodes, found: &status.found, code, slot: None, owed: Some(owed) }).await;
-    tried.is_ok_and(|tried| tried.attempt.outcome == "nothing_to_do")
+    let tried = run(ScriptRun { network, nodes, found: &status.found, code, slot: None, owed: Some(owed) }).await;
+    tried.is_ok_and(|tried| !tried.acts())
 }

@@ -1,6 +1,7 @@
 //! What a workflow has skipped or given up, and how that is put into words.
 
-use ditto_evaluator::{Code, Diagnostic, Join};
+use super::loss::Loss;
+use crate::trial::assessment::Finding;
 use ditto_protocol::task::WorkflowId;
 use serde::Serialize;
 
@@ -8,7 +9,6 @@ use crate::chain::items::{Ledger, Stage};
 use crate::chain::network::Network;
 use crate::chain::read_error::{public_cause, rpc_cause};
 use crate::model::units::{counted, date};
-use crate::trial::open_items::OpenList;
 
 /// What the latest runs did with their items and events.
 #[derive(Debug, Default, Serialize)]
@@ -34,7 +34,7 @@ impl Losses {
     /// Whether it reports the due time in the slot of this Unix time as missed.
     pub(crate) fn has_missed(&self, network: &Network, time: u64) -> bool {
         let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
-        self.given_up.iter().flat_map(|loss| &loss.due_times).any(|due| due.abs_diff(time) < slot_seconds)
+        self.given_up.iter().flat_map(Loss::due_times).any(|due| due.abs_diff(time) < slot_seconds)
     }
 
     /// Whether open items are given up by this Unix time, unless an operation succeeds.
@@ -50,28 +50,13 @@ impl Losses {
         }
     }
 
-    pub(crate) fn diagnostics(&self, id: WorkflowId) -> Vec<Diagnostic> {
+    pub(crate) fn findings(&self, id: WorkflowId) -> Vec<Finding> {
         let skipped = self.skipped.chunk_by(|one, other| one.due == other.due).map(|items| {
-            let due = items[0].due;
-            let message =
-                format!("it skipped {} in the run that was due at {}", counted(items.len(), "item"), date(due));
-            let skipped = Code::ItemsSkipped.warning(message).with("due", due).with("count", items.len());
-            let command = format!("workflow retry {id}{}", items[0].retry_flags());
-            skipped.command(Join::Semicolon, retry_advice(items, &command))
+            let advice = retry_advice(items, &format!("workflow retry {id}{}", items[0].retry_flags()));
+            Finding::Skipped { due: items[0].due, items: items.len(), advice }
         });
-        let given_up = |loss: &Loss| {
-            Code::GivenUp
-                .warning(&loss.text)
-                .with("what", loss.code)
-                .with("count", loss.count)
-                .with("from", loss.from)
-                .with("uncertain", loss.is_uncertain)
-        };
-        let unknown = self.is_incomplete.then(|| {
-            Code::EndpointIncomplete
-                .note(format!("what it skipped or gave up is not fully known: {}", self.incomplete_cause()))
-        });
-        skipped.chain(self.given_up.iter().map(given_up)).chain(unknown).collect()
+        let unknown = self.is_incomplete.then(|| Finding::UnknownLosses { cause: self.incomplete_cause() });
+        skipped.chain(self.given_up.iter().cloned().map(Finding::GivenUp)).chain(unknown).collect()
     }
 }
 
@@ -124,11 +109,10 @@ impl RunSummary {
             events => format!(", including {}", counted(events as usize, "waiting event")),
         };
         let counts = counts.unwrap_or_default();
-        let mut text = format!("the run that was due at {} {state} {operations}{counts}{events}", date(self.due));
-        if let Some(deadline) = self.deadline {
-            text += &format!(". Unless it continues, its open items are given up by {}", date(deadline));
-        }
-        text
+        let deadline =
+            self.deadline.map(|end| format!(". Unless it continues, its open items are given up by {}", date(end)));
+        let deadline = deadline.unwrap_or_default();
+        format!("the run that was due at {} {state} {operations}{counts}{events}{deadline}", date(self.due))
     }
 }
 
@@ -174,33 +158,6 @@ pub(crate) fn retry_advice(items: &[SkippedItem], command: &str) -> String {
     )
 }
 
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct Loss {
-    /// `items`, `events` or `due_times`.
-    pub code: &'static str,
-    pub count: u64,
-    /// The time of the first one, in Unix seconds.
-    pub from: u64,
-    pub text: String,
-    /// The keys of the items that were not handled, if they are known.
-    pub items: Vec<String>,
-    /// The events for which nothing was executed, as `chain:block:index`.
-    pub events: Vec<String>,
-    /// In Unix seconds.
-    pub due_times: Vec<u64>,
-    /// Whether nothing may be lost: the script may ignore the events, or the endpoint does not show the outcome.
-    #[serde(rename = "uncertain")]
-    pub is_uncertain: bool,
-    #[serde(skip)]
-    pub(super) list: Option<OpenList>,
-}
-
-impl Loss {
-    pub(crate) fn is_list_of_events(&self) -> bool {
-        self.list.is_some()
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -225,7 +182,7 @@ mod tests {
     #[test]
     fn the_advised_retry_names_the_workflow() {
         let item = SkippedItem { due_flag: " --due 2027-01-15T08:00:00Z".into(), ..SkippedItem::default() };
-        let advice = Losses { skipped: vec![item], ..Losses::default() }.diagnostics(4)[0].to_string();
+        let advice = Losses { skipped: vec![item], ..Losses::default() }.findings(4)[0].to_string();
         assert!(advice.ends_with("`workflow retry 4 --due 2027-01-15T08:00:00Z` pays them"), "{advice}");
     }
 }

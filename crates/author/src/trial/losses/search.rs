@@ -1,9 +1,11 @@
 //! Searches a workflow's latest runs for skipped and unhandled items, and for missed due times.
 
+use super::RUNS;
+use super::Search;
+use super::loss::{Loss, Lost, naming_note};
+use super::report::{Losses, RunSummary, SkippedItem};
 use ditto_workflow::registry::declared_calls;
 
-use super::report::{Loss, Losses, RunSummary, SkippedItem};
-use super::{RUNS, Search, naming_note};
 use crate::chain::history::Chains;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::items::{Ledger, Outcome, Run, Stage, receipts};
@@ -11,7 +13,7 @@ use crate::chain::network::Network;
 use crate::chain::published;
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
-use crate::model::units::{counted, date, timestamp};
+use crate::model::units::timestamp;
 use crate::trial::open_items::{self, Missed};
 use crate::trial::overdue::patience;
 
@@ -57,15 +59,14 @@ impl Losses {
             // The next attempt names the items of a run that continues.
             let is_wanted =
                 (search.names_items || run.hides_settled) && !(run.is_open() && status.state == State::Active);
-            let mut note = String::new();
-            if let Some(nodes) = search.nodes
+            let mut note = None;
+            if let Some(scripts) = search.scripts
                 && is_wanted
                 && run.unnamed > 0
             {
-                note = naming_note(&open_items::name(network, found, ledger.nonces, run, nodes).await?);
+                note = naming_note(&open_items::name(network, found, ledger.nonces, run, scripts).await?);
             }
-            self.given_up
-                .extend(Loss::unhandled_items(run).map(|loss| Loss { text: format!("{}{note}", loss.text), ..loss }));
+            self.given_up.extend(Loss::unhandled_items(run).map(|loss| Loss { naming_note: note, ..loss }));
         }
         if search.names_items {
             receipts::confirm(network, &mut ledger).await;
@@ -127,19 +128,15 @@ impl Loss {
     fn unhandled_items(run: &Run) -> Option<Self> {
         let rest = run.rest();
         let count = run.count(rest);
-        let due = date(run.due);
-        let items = counted(count, "item");
-        let text = match rest {
-            _ if count == 0 => return None,
-            Outcome::GivenUp => {
-                format!("the run that was due at {due} ended with {items} that it had not handled{}", advice(run))
-            }
-            Outcome::Unknown => format!("the run that was due at {due} left {items}, which may have been paid since"),
-            _ => return None,
-        };
+        if count == 0 || !matches!(rest, Outcome::GivenUp | Outcome::Unknown) {
+            return None;
+        }
         let items = run.with(rest).map(|item| item.key.to_string()).collect();
-        let is_uncertain = rest == Outcome::Unknown;
-        Some(Self { code: "items", count: count as u64, from: run.due, text, items, is_uncertain, ..Self::default() })
+        Some(Self {
+            items,
+            is_uncertain: rest == Outcome::Unknown,
+            ..Self::new(Lost::Items(run.into()), count, run.due)
+        })
     }
 
     /// The missed ones among consecutive due times.
@@ -149,48 +146,25 @@ impl Loss {
         let first = missed.first()?;
         // A script's latest list is the one that is named.
         let advised = missed.iter().rfind(|run| run.needs_script).unwrap_or(first);
-        let times = counted(missed.len(), "due time");
-        let text = format!("{times} passed without a run, the first at {}{}", date(first.due), advice(advised));
         let items = if advised.needs_script {
             advised.with(Outcome::Missed).map(|item| item.key.to_string()).collect()
         } else {
             Vec::new()
         };
         let due_times = missed.iter().map(|run| run.due).collect();
-        Some(Self {
-            code: "due_times",
-            count: missed.len() as u64,
-            from: first.due,
-            text,
-            items,
-            due_times,
-            ..Self::default()
-        })
-    }
-}
-
-fn advice(run: &Run) -> String {
-    let retry = format!("workflow retry {} --due {}", run.version, timestamp(run.due));
-    if run.needs_script {
-        format!(". `{retry}` pays the items of that due time, and with `--settled` records a payment by hand")
-    } else if run.is_bare() {
-        String::new()
-    } else if run.is_sheet {
-        format!(". `{retry}` pays its unpaid rows, and with `--settled` records a payment by hand")
-    } else {
-        format!(". `{retry} --settled` records a payment by hand")
+        Some(Self { items, ..Self::new(Lost::DueTimes(due_times, (*advised).into()), missed.len(), first.due) })
     }
 }
 
 /// Has the script name the items of its latest missed due time, and of those that the owner has paid. Returns whether it had
 /// any at the latest one, if that is known.
 async fn name_missed_lists(network: &Network, ledger: &mut Ledger, search: Search<'_>) -> anyhow::Result<Option<bool>> {
-    let Some(nodes) = search.nodes else { return Ok(None) };
+    let Some(scripts) = search.scripts else { return Ok(None) };
     let latest = ledger.last_missed_list();
     let is_wanted = |run: &Run| Some(run.due) == latest || (search.names_items && run.hides_settled);
     let mut had_items = None;
     for run in ledger.runs.iter_mut().filter(|run| run.is_missed_list() && is_wanted(run)) {
-        had_items = match Missed::at_due_time(network, run, nodes).await {
+        had_items = match Missed::at_due_time(network, run, scripts).await {
             Ok(Missed::List(list)) => {
                 run.name(network, ledger.nonces, list).await?;
                 Some(true)

@@ -1,39 +1,32 @@
 //! Builds a due run's next operation on the chain as it is. Unlike a dry run, this assumes neither gas funds nor an
 //! unspent budget, so the operation can execute.
 
-use std::sync::Arc;
+use super::{explain_failure, pins};
 
-use alloy::primitives::{B256, U256};
+use alloy::primitives::U256;
 use anyhow::{Context, bail};
-use ditto_chain::bindings::validator_module::DittoValidatorModule::limitsOfCall;
-use ditto_chain::{RpcError, StateOverrides};
-use ditto_evaluator::{
-    Code, Diagnostic, Evaluation, Evaluator, Join, Owed, Pricing, Ran, Refusal, Run, Skipped, without_script,
-};
+use ditto_chain::RpcError;
+use ditto_evaluator::{Code, Diagnostic, Evaluation, Join, Owed, Refusal, Skipped, without_script};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::proposal::Pin;
-use ditto_protocol::task::Occurrence;
-use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_sandbox_api::{Call, ReadAnswer};
 
 use super::sandboxed::{RunEvents, Sandboxed};
 use super::{Pinned, RunOptions};
 use crate::chain::feeds::FeedFlags;
-use crate::chain::history::Chains;
+use crate::chain::items;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
 use crate::chain::published::Found;
-use crate::chain::simulator::Assumed;
-use crate::chain::{cost, items};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::project::Project;
 use crate::model::units::item_key;
-use crate::trial::call_check::{RunContext, shortfall};
-use crate::trial::evaluation::in_words;
-use crate::trial::explain::{Explanation, Facts, explain};
+use crate::trial::calls::in_words;
+use crate::trial::evaluation::{Case, Session, Subject};
+use crate::trial::explain::Explanation;
 use crate::trial::notes::Notes;
+use crate::trial::payer::Payer;
 use crate::trial::recorder::RecordedRun;
 use crate::trial::runner::Runner;
 
@@ -42,13 +35,12 @@ pub(crate) struct DueRun<'a> {
     pub project: &'a Project,
     pub network: &'a Network,
     pub found: &'a Found,
-    pub chains: &'a Chains<'a>,
     pub slot: Slot,
     pub owed: &'a Owed,
     pub feeds: &'a FeedFlags,
 }
 
-pub(crate) struct Evaluated {
+pub(crate) struct ActualRun {
     /// Never `Trouble`, which is an error.
     pub evaluation: Evaluation,
     /// The script's run with all events.
@@ -61,18 +53,16 @@ pub(crate) struct Evaluated {
 
 impl DueRun<'_> {
     /// Runs the script, and has the evaluator build the operation.
-    pub(crate) async fn evaluate<R: Runner>(&self, notes: &Notes) -> anyhow::Result<Evaluated> {
-        let Self { project, network, found, chains, slot, owed, feeds } = *self;
-        let Network { rpc, block, contracts, .. } = network;
-        let workflow = &chains.workflow;
+    pub(crate) async fn evaluate<R: Runner>(&self, notes: &Notes) -> anyhow::Result<ActualRun> {
+        let Self { project, network, found, slot, owed, feeds } = *self;
+        let Network { rpc, block, .. } = network;
         let manifest = &project.manifest;
         let mut endpoints = nodes::connect(manifest).await?;
         // The network's client may override the base fee.
         endpoints.insert(rpc.chain(), rpc.clone());
         let mut blocks = nodes::blocks(&endpoints, rpc.chain(), At::Hash(block.hash), &[]).await?;
         blocks.insert(rpc.chain(), *block);
-        let pins =
-            Vec::from_iter(blocks.iter().map(|(id, at)| Pin { chain_id: *id, number: at.number, hash: at.hash }));
+        let pins = pins(&blocks);
         let script = Sandboxed {
             project,
             options: &RunOptions { id: found.id, feeds: feeds.clone(), ..RunOptions::default() },
@@ -85,44 +75,12 @@ impl DueRun<'_> {
             Some(outcome) => RecordedRun::without_run(outcome),
             None => script.record(RunEvents::owed(owed)).await?,
         };
-        let limits = limitsOfCall { account: workflow.account, sessionKey: workflow.session_key };
-        let evaluator = Evaluator {
-            chain: &Assumed {
-                rpc,
-                block,
-                contracts: *contracts,
-                policy: Arc::new(found.policy.clone().context("the workflow's session has no policy")?),
-                limits: rpc.call(contracts.validator_module, &limits, block.hash).await?,
-                session: Some(StateOverrides::default()),
-            },
-            script: &script,
-            network: &chains.rules,
-            contracts: *contracts,
-            pricing: Pricing {
-                slot,
-                terms: block.rules.terms,
-                timestamp: block.timestamp,
-                base_fee: block.base_fee_per_gas.unwrap_or_default(),
-                members: cost::OPERATORS,
-            },
-            run: Run {
-                workflow,
-                occurrence: Occurrence { workflow: found.id, slot },
-                is_declared: project.declared.is_some(),
-                owed,
-            },
-        };
-        let ran = Ran { outcome: run.report.outcome.clone(), reads: B256::ZERO };
-        let evaluation = Box::pin(evaluator.evaluate(ran)).await?;
-        let facts = Facts {
-            code: &project.code,
-            args: &manifest.args,
-            limits: &Limits::default(),
-            wall: run.report.wall,
-            reads: &run.reads,
-            notes: &notes.take(),
-        };
-        let failure = explain(&run.report.outcome, &facts);
+        let subject = Subject::published(network, found, project, owed.clone()).await?;
+        let policy = found.policy.as_ref().context("the workflow's session has no policy")?;
+        let case = Case::new(network, manifest, policy);
+        let evaluated = case.evaluate(subject, Session::Actual(slot), &script, run.report.outcome.clone()).await?;
+        let evaluation = evaluated.context("the network's slots are invalid")?.evaluation;
+        let failure = explain_failure(project, &run, notes);
         if let Evaluation::Trouble(kind) = evaluation {
             bail!("the script did not finish: {}", failure.as_ref().map_or(kind, |failure| &failure.headline));
         }
@@ -130,7 +88,7 @@ impl DueRun<'_> {
             (Evaluation::Refused(Refusal::Reverts { .. }), Outcome::Calls(calls)) => self.missing_funds(calls).await?,
             _ => None,
         };
-        Ok(Evaluated { evaluation, run, failure, lack })
+        Ok(ActualRun { evaluation, run, failure, lack })
     }
 
     /// The funds that the calls lack. A new account has none, and a transfer's revert often does not say so.
@@ -140,11 +98,11 @@ impl DueRun<'_> {
         if sent > self.found.balance {
             return Ok(Some(format!("{}, and the account has {}", Amount(sent), Amount(self.found.balance))));
         }
-        shortfall(&RunContext { rpc, block, seconds: block.timestamp }, self.found.workflow.account, calls).await
+        Payer::without_gas(rpc, block.hash, self.found.workflow.account).lacks_tokens(calls).await
     }
 }
 
-impl Evaluated {
+impl ActualRun {
     /// Explains the evaluation's refusal.
     pub(crate) fn problems(&self, refusal: &Refusal, project: &Project, decoder: &Decoder) -> Vec<Diagnostic> {
         if let Some(failure) = &self.failure

@@ -96,6 +96,9 @@ impl<R: Runner> Sandboxed<'_, R> {
     /// Runs the script once.
     pub(super) async fn record(&self, events: RunEvents) -> anyhow::Result<RecordedRun> {
         let Self { project, options, pinned, pins, .. } = *self;
+        if let Some(declared) = &project.declared {
+            return Ok(RecordedRun::without_run(Outcome::Calls(declared.calls.clone())));
+        }
         let manifest = &project.manifest;
         let target = pinned.blocks.iter().find(|pin| pin.chain == manifest.target_chain);
         let rules = target.map_or_else(crate::chain::block::Rules::default, |pin| pin.block.rules);

@@ -1,5 +1,6 @@
 //! Finds the item at which a list reaches `per_run` or `max_value`. Operators execute the items before it.
 
+use super::refusal::run_name;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_evaluator::{Code, Diagnostic, Item, Join, Key, Refusal, Spent, totals_after};
 use ditto_sandbox_api::Call;
@@ -90,7 +91,7 @@ impl Stop {
         let executed = self.executed;
         let key = self.key.to_string();
         let Cause::Reached(limit) = self.cause else {
-            let run = super::run_name(has_begun);
+            let run = run_name(has_begun);
             let waits = match executed {
                 0 if has_begun => "waits".to_owned(),
                 _ => format!("would execute {executed} of {}, and then wait", counted(open, "open item")),
@@ -104,7 +105,7 @@ impl Stop {
             "`{limit}` covers only {executed} of {}{}, so {} would stop at {key:?}",
             counted(open, "open item"),
             paid.unwrap_or_default(),
-            super::run_name(has_begun),
+            run_name(has_begun),
         );
         if has_begun {
             message += ". What it has paid so far still counts";

@@ -1,6 +1,13 @@
 //! `workflow status`: shows when a workflow is due, how its last executions ended, and what prevents it from
 //! running.
 
+mod json;
+
+use self::json::Status;
+use crate::chain::published::Found;
+use crate::trial::attempt;
+use ditto_core::terminal::Style;
+use ditto_workflow::registry::triggers::Trigger;
 use std::path::PathBuf;
 
 use alloy::primitives::U256;
@@ -13,8 +20,7 @@ use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
 use crate::chain::executions::{Ended, Execution};
 use crate::chain::feed_status::FeedState;
-use crate::chain::grant::GrantStatus;
-use crate::chain::headroom::{Headroom, is_above_transaction_cap};
+use crate::chain::headroom::Headroom;
 use crate::chain::locate::NetworkFlags;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
@@ -33,10 +39,10 @@ use crate::model::state::State;
 use crate::model::units::date;
 use crate::model::{describe, session};
 use crate::system::{PROGRAM, println};
-use crate::trial::assessment::{Verdict, is_untried};
+use crate::trial::assessment::{Finding, Health, Report, RunScript, Scope, Verdict};
 use crate::trial::log_notes;
 use crate::trial::losses::{self, Losses, retry_advice};
-use crate::trial::status::{FullStatus, Status};
+use crate::trial::status::Details;
 
 /// Columns before the text of an entry.
 const INDENT: usize = 12;
@@ -72,24 +78,6 @@ pub(crate) struct StatusOptions {
     pub check: bool,
 }
 
-#[derive(serde::Serialize)]
-struct Report<'a> {
-    #[serde(flatten)]
-    status: &'a Status,
-    assessment: &'a Verdict,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    grant: Option<&'a GrantStatus>,
-    #[serde(flatten)]
-    losses: &'a Losses,
-    diagnostics: &'a [Diagnostic],
-    /// The highest base fee at which its funds suffice.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    funded_base_fee_wei: Option<String>,
-    /// Its own tip, and when it is offered.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    tip: Option<&'a str>,
-}
-
 /// Reads and prints the state, and returns whether nothing prevents the workflow from running. With `--check`, a workflow
 /// that is not active always passes.
 ///
@@ -102,82 +90,83 @@ pub(crate) async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
     let _cache = Cache::open(&network);
     let id = options.id.id(&network).await?;
     let nearby = Nearby::of(&options.network);
-    let nodes = (!options.no_run).then_some(&options.rpc);
-    let report = match &options.operator {
+    let operator = match &options.operator {
         Some(url) => operator::report(url, id).await?,
         None => operator::Report::default(),
     };
-    let searched_runs = if options.csv.is_some() { items_csv::RUNS } else { losses::RUNS };
-    let mut full = FullStatus::read(&network, id, options.last.into(), &nearby, nodes, searched_runs, report).await?;
+    let scope = Scope {
+        nodes: &options.rpc,
+        script: (!options.no_run).then_some(attempt::for_assessment as RunScript),
+        searched_runs: if options.csv.is_some() { items_csv::RUNS } else { losses::RUNS },
+        ..Scope::new(&network, &nearby.known)
+    };
+    let mut details = Details::read(&scope, id, options.last.into(), operator).await?;
+    let mut warnings = warnings(&network, &details).await;
     if let Some(path) = &options.csv {
-        let incomplete = items_csv::write(path, &network, &full.losses, &full.decoder).await?;
-        full.add_warnings(Code::EndpointIncomplete.warnings(incomplete));
+        let incomplete = items_csv::write(path, &network, &details.report.losses, &details.decoder).await?;
+        warnings.extend(Code::EndpointIncomplete.warnings(incomplete));
     }
-    let warnings = warnings(&network, &full).await;
-    full.add_warnings(warnings);
+    details.report.findings.extend(warnings.into_iter().map(Finding::Checked));
+    let status = Status::new(&network, &details, nearby.name(&details.report.status.found));
     if options.json {
-        let FullStatus { status, grant, losses, diagnostics, .. } = &full;
-        let funded_base_fee_wei = full.headroom.map(|headroom| headroom.funded_base_fee().to_string());
-        let report = Report {
-            status,
-            assessment: &full.verdict,
-            grant: grant.as_ref(),
-            losses,
-            diagnostics,
-            funded_base_fee_wei,
-            tip: full.tip.as_deref(),
-        };
-        println!("{}", serde_json::to_string_pretty(&report)?);
+        println!("{}", serde_json::to_string_pretty(&status)?);
     } else {
-        show(&network, &full);
+        show(&network, &details, &status);
     }
-    Ok(full.verdict.passes() || (options.check && full.status.state != State::Active))
+    Ok(details.report.verdict.passes() || (options.check && status.state != State::Active))
 }
 
-/// The warnings about the endpoint, the network, the session and rising fees.
-async fn warnings(network: &Network, full: &FullStatus) -> Vec<Diagnostic> {
-    let status = &full.status;
-    let mut warnings = Code::EndpointIncomplete.warnings(pruning::warning(network).await);
-    warnings
-        .extend(Code::GovernanceChange.warnings(governance::read(network).await.iter().flat_map(governance::describe)));
-    warnings.extend(Code::WrongNetwork.warnings(governance::faults(network).await.unwrap_or_default()));
-    let residence = Residence::read(network, status.account).await;
+/// The warnings about the endpoint, the network, the session and rising fees. They are advice, so a failed read leaves one out.
+async fn warnings(network: &Network, Details { report, decoder, .. }: &Details) -> Vec<Diagnostic> {
+    let session = SessionId::from(&report.status.found.workflow);
+    let (pruned, changes, faults, residence, permissions) = futures::join!(
+        pruning::warning(network),
+        governance::read(network),
+        governance::faults(network),
+        Residence::read(network, session.account),
+        Permissions::read(network, session, decoder.clone()),
+    );
+    let mut warnings = Code::EndpointIncomplete.warnings(pruned);
+    warnings.extend(Code::GovernanceChange.warnings(changes.iter().flat_map(governance::describe)));
+    warnings.extend(Code::WrongNetwork.warnings(faults.unwrap_or_default()));
     warnings.extend(Code::WrongNetwork.warnings(residence.ok().and_then(Residence::warning)));
-    let permissions = Permissions::read(
-        network,
-        SessionId { account: status.account, session_key: status.session_key },
-        full.decoder.clone(),
-    )
-    .await;
-    if !status.state.is_over() && permissions.is_ok_and(|permissions| permissions.limits.rules.is_empty()) {
+    if !report.status.state.is_over() && permissions.is_ok_and(|permissions| permissions.limits.rules.is_empty()) {
         let message = "its session has no limits on the chain, so only the operators check its policy";
         warnings.push(Code::SessionLimits.warning(message));
     }
-    warnings.extend(full.headroom.iter().flat_map(Headroom::warnings));
+    warnings.extend(report.headroom(network).iter().flat_map(Headroom::warnings));
     warnings
 }
 
-fn show(network: &Network, full: &FullStatus) {
-    let FullStatus { status, grant, dates, losses, .. } = full;
-    let style = if full.is_failing() {
-        BAD
-    } else if status.state == State::Active && full.verdict.is_well() {
-        GOOD
-    } else {
-        WARNING
-    };
+/// The style of a workflow's state.
+pub(super) fn health_style(health: Health) -> Style {
+    match health {
+        Health::Working => GOOD,
+        Health::Untried => DIM,
+        Health::Unknown | Health::Stopped => WARNING,
+        Health::Failing => BAD,
+    }
+}
+
+/// Whether the clock alone makes it due.
+fn is_by_clock(found: &Found) -> bool {
+    found.options().feed_triggers.is_empty()
+        && found.triggers().is_ok_and(|triggers| !triggers.iter().any(Trigger::reads_a_chain))
+}
+
+fn show(network: &Network, details: &Details, status: &Status<'_>) {
+    let report @ Report { losses, .. } = &details.report;
+    let found = &report.status.found;
+    let dates = found.due_dates();
+    let style = health_style(report.health());
     let name = status.name.as_ref().map_or_else(String::new, |name| format!(" {name}"));
-    println!(
-        "{BOLD}workflow {}{name}{BOLD:#} is {style}{}{style:#}",
-        status.workflow,
-        full.verdict.label(status.state, full.is_failing())
-    );
+    println!("{BOLD}workflow {}{name}{BOLD:#} is {style}{}{style:#}", status.workflow, report.label());
     entry("account", &status.account.to_string());
     entry("code", &status.code_hash.to_string());
     for (index, trigger) in status.triggers.iter().enumerate() {
         entry(if index == 0 { "due" } else { "and" }, trigger);
     }
-    for feed in &status.feeds {
+    for feed in status.feeds {
         entry("feed", &feed.in_words());
     }
     if let Some(words) =
@@ -190,7 +179,7 @@ fn show(network: &Network, full: &FullStatus) {
         State::Active if dates.is_empty() && losses.progress.as_ref().is_some_and(|run| !run.finished) => {
             entry("next", "the run in progress continues");
         }
-        State::Active | State::Waiting if dates.is_empty() && status.by_clock => {
+        State::Active | State::Waiting if dates.is_empty() && is_by_clock(found) => {
             entry("next", &format!("{WARNING}not once within a year{WARNING:#}"));
         }
         State::Active | State::Waiting if dates.is_empty() => {
@@ -200,7 +189,7 @@ fn show(network: &Network, full: &FullStatus) {
         State::Active | State::Waiting => entry("next", &dates.join(", ")),
         _ => {}
     }
-    show_executions(network, status, full.unknown_result.as_ref());
+    show_executions(network, status, report.status.unknown_result.as_ref());
     show_losses(network, status, losses);
     if let Some(saved) = &status.saved_state {
         entry("state", saved);
@@ -216,7 +205,7 @@ fn show(network: &Network, full: &FullStatus) {
         entry("crossing", text);
     }
     if let Some(missed) = &status.missed
-        && !full.is_missed_for_good
+        && !report.overdue().is_some_and(|overdue| losses.has_missed(network, overdue.since))
     {
         entry("missed", &format!("{BAD}{missed}{BAD:#}"));
     }
@@ -224,13 +213,13 @@ fn show(network: &Network, full: &FullStatus) {
         entry("chain", &format!("{WARNING}{congestion}{WARNING:#}"));
     }
     show_gas_funds(status);
-    if let Some(headroom) = &full.headroom {
+    if let Some(headroom) = report.headroom(network) {
         entry("", &headroom.in_words());
     }
-    if let Some(tip) = &full.tip {
+    if let Some(tip) = &status.tip {
         entry("tip", tip);
     }
-    if let Some(grant) = grant {
+    if let Some(grant) = status.grant {
         entry("grant", &grant.in_words);
     }
     let end = status.session_until;
@@ -241,10 +230,10 @@ fn show(network: &Network, full: &FullStatus) {
     };
     entry("session", &session);
     show_curator(network, status);
-    show_findings(network, full);
+    show_findings(network, details, status);
 }
 
-fn show_executions(network: &Network, status: &Status, unknown_result: Option<&ReadError>) {
+fn show_executions(network: &Network, status: &Status<'_>, unknown_result: Option<&ReadError>) {
     match network.schedule {
         Some(_) if status.executed == 0 && status.executed_earlier > 0 => {
             entry("executed", "no run began under this version")
@@ -253,13 +242,13 @@ fn show_executions(network: &Network, status: &Status, unknown_result: Option<&R
         Some(_) => entry("executed", &times(status.executed)),
         None => entry("executed", "not known without the network's slots ([network])"),
     }
-    for execution in &status.executions {
+    for execution in status.executions {
         println!("{:INDENT$} {}", "", hanging(&describe_execution(execution, unknown_result), INDENT + 1));
     }
     if status.executed_earlier > 0 {
         entry("before", &format!("{} by the versions that it continues", times(status.executed_earlier)));
     }
-    for execution in &status.earlier_executions {
+    for execution in status.earlier_executions {
         let text =
             format!("{} {DIM}(workflow {}){DIM:#}", describe_execution(execution, unknown_result), execution.workflow);
         println!("{:INDENT$} {}", "", hanging(&text, INDENT + 1));
@@ -269,7 +258,7 @@ fn show_executions(network: &Network, status: &Status, unknown_result: Option<&R
     }
 }
 
-fn show_gas_funds(status: &Status) {
+fn show_gas_funds(status: &Status<'_>) {
     let left = status.runs_left.map_or_else(String::new, |left| match left {
         left if left > U256::from(1_000_000) => ": enough for more than a million runs".to_owned(),
         left => format!(": enough for about {left} runs at the present fee"),
@@ -285,7 +274,7 @@ fn show_gas_funds(status: &Status) {
     entry("gas", &format!("{has}{left}"));
 }
 
-fn show_losses(network: &Network, status: &Status, losses: &Losses) {
+fn show_losses(network: &Network, status: &Status<'_>, losses: &Losses) {
     if let Some(progress) = &losses.progress {
         entry("progress", &progress.in_words());
     }
@@ -306,9 +295,9 @@ fn show_losses(network: &Network, status: &Status, losses: &Losses) {
         }
     }
     for loss in &losses.given_up {
-        entry(if loss.due_times.is_empty() { "given up" } else { "missed" }, &format!("{BAD}{}{BAD:#}", loss.text));
+        entry(if loss.due_times().is_empty() { "given up" } else { "missed" }, &format!("{BAD}{loss}{BAD:#}"));
         show_keys("items", &loss.items);
-        show_keys("events", &loss.events);
+        show_keys("events", &loss.event_keys());
     }
     if losses.is_incomplete {
         entry("given up", &format!("not fully known: {}", losses.incomplete_cause()));
@@ -324,7 +313,7 @@ fn show_keys(what: &str, keys: &[String]) {
     }
 }
 
-fn show_curator(network: &Network, status: &Status) {
+fn show_curator(network: &Network, status: &Status<'_>) {
     let Some(follows) = &status.follows else { return };
     entry("follows", &follows.in_words());
     if let Some(withdrawal) = follows.withdrawal() {
@@ -355,23 +344,23 @@ fn show_curator(network: &Network, status: &Status) {
 }
 
 /// The results of dry runs, and what prevents it from running.
-fn show_findings(network: &Network, full: &FullStatus) {
-    let status = &full.status;
-    let is_due = matches!(full.verdict, Verdict::Owed { .. });
-    match (&status.attempt, &status.not_tried) {
-        _ if full.budget_renews => entry("tried", "today's budget is spent, and renews before its next run"),
+fn show_findings(network: &Network, details: &Details, status: &Status<'_>) {
+    let report = &details.report;
+    let is_due = matches!(report.verdict, Verdict::Owed { .. });
+    match (status.attempt, status.not_tried) {
+        _ if details.budget_renews => entry("tried", "today's budget is spent, and renews before its next run"),
         // It must not claim that no run is due.
-        (Some(attempt), _) if is_due || full.failed_read.is_some() => {
+        (Some(attempt), _) if is_due || report.failed_read.is_some() => {
             entry("tried", &Attempt { tells: true, ..attempt.clone() }.in_words())
         }
         (Some(attempt), _) => entry("tried", &attempt.in_words()),
         (None, Some(why)) => entry("tried", &format!("{WARNING}a dry run was not possible{WARNING:#}: {why}")),
         (None, None) => {}
     }
-    let tried = status.attempt.as_ref();
+    let tried = status.attempt;
     if let Some(attempt) = tried
         && !attempt.tells
-        && !full.budget_renews
+        && !details.budget_renews
     {
         for problem in &attempt.problems {
             entry("", problem);
@@ -388,22 +377,22 @@ fn show_findings(network: &Network, full: &FullStatus) {
     for warning in tried.into_iter().flat_map(|attempt| &attempt.warnings).chain(&status.warnings) {
         entry("warning", &format!("{WARNING}{warning}{WARNING:#}"));
     }
-    let conclusion = match &full.verdict {
-        Verdict::Waiting => while_waiting(full),
+    let conclusion = match &report.verdict {
+        Verdict::Waiting => while_waiting(network, details, status),
         Verdict::Owed { overdue: true, .. } => {
             Some(format!("{BAD}its last due run has not executed: see `missed` above{BAD:#}"))
         }
         Verdict::Owed { since, .. } => {
-            while_waiting(full).map(|text| format!("a run is due since {}; {text}", date(*since)))
+            while_waiting(network, details, status).map(|text| format!("a run is due since {}; {text}", date(*since)))
         }
-        Verdict::Refused { .. } => full.failed_read.as_ref().map(|gap| format!("{WARNING}{gap}{WARNING:#}")),
+        Verdict::Refused { .. } => report.failed_read.as_ref().map(|gap| format!("{WARNING}{gap}{WARNING:#}")),
         Verdict::Unknown { reason } => Some(format!("{WARNING}{reason}{WARNING:#}")),
     };
     if let Some(text) = &conclusion {
         entry("status", text);
     }
-    for blocker in &status.hindrances {
-        let is_refused = matches!(&full.verdict, Verdict::Refused { reason } if reason.is_error());
+    for blocker in report.findings.iter().filter(|found| found.is_hindrance()) {
+        let is_refused = matches!(&report.verdict, Verdict::Refused { reason } if reason.is_refusal());
         let style = if is_refused { BAD } else { DIM };
         let label = if is_refused { "error" } else { "status" };
         entry(label, &format!("{style}{blocker}{style:#}"));
@@ -421,15 +410,13 @@ fn show_findings(network: &Network, full: &FullStatus) {
 }
 
 /// Points to the most important warning about a workflow that is well. `None` if a hindrance says what it waits for.
-fn while_waiting(full: &FullStatus) -> Option<String> {
-    let status = &full.status;
-    let closed = full.diagnostics.iter().find(|found| found.code == Code::NothingToDo);
+fn while_waiting(network: &Network, details: &Details, status: &Status<'_>) -> Option<String> {
+    let report = &details.report;
+    let closed = report.findings.iter().map(Finding::diagnostic).find(|found| found.code == Code::NothingToDo);
     let (style, text) = match &status.attempt {
-        _ if !status.hindrances.is_empty() => return None,
-        _ if full.diagnostics.iter().any(|found| found.code == Code::OldState) => {
-            (WARNING, "it runs only if operators keep old state: see `warning` above")
-        }
-        _ if full.diagnostics.iter().any(is_above_transaction_cap) => {
+        _ if report.hindrances().next().is_some() => return None,
+        _ if report.has(Code::OldState) => (WARNING, "it runs only if operators keep old state: see `warning` above"),
+        _ if report.headroom(network).is_some_and(|headroom| headroom.is_above_transaction_cap()) => {
             (WARNING, "default nodes refuse its transaction at the present fee: see `warning` above")
         }
         _ if status.feeds.iter().any(|feed| feed.state != FeedState::Current) => {
@@ -439,13 +426,13 @@ fn while_waiting(full: &FullStatus) -> Option<String> {
         Some(attempt) if attempt.has_failed_read() => {
             (WARNING, "no problem was found, but its dry run did not finish: see `tried` above")
         }
-        Some(attempt) if !attempt.works && !full.budget_renews => {
-            (WARNING, failed_attempt(&full.verdict, status.by_clock))
+        Some(attempt) if !attempt.works && !details.budget_renews => {
+            (WARNING, failed_attempt(&report.verdict, is_by_clock(&report.status.found)))
         }
-        _ if full.losses.is_incomplete => (WARNING, "no problem was found, but a part of its history is unknown"),
-        _ if let Some(closed) = closed => (GOOD, closed.message.as_str()),
+        _ if report.losses.is_incomplete => (WARNING, "no problem was found, but a part of its history is unknown"),
+        _ if let Some(closed) = &closed => (GOOD, closed.message.as_str()),
         Some(_) => (GOOD, "nothing prevents it from running"),
-        None if is_untried(&full.diagnostics) => {
+        None if report.has(Code::ScriptNotRun) => {
             (DIM, "according to the chain, nothing prevents it from running; its script was not run")
         }
         None => (GOOD, "according to the chain, nothing prevents it from running"),
