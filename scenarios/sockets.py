@@ -9,7 +9,7 @@ from typing import Any
 
 from scenarios.processes import Failure
 
-# As in crates/runtime/src/ports.rs, whose marks this module shares. The kernel gives no outgoing connection such a port.
+# As in crates/daemon/src/ports.rs, whose marks this module shares. The kernel gives no outgoing connection such a port.
 PORTS = range(12_000, 32_000)
 # A chain's node may compute for a long time on a busy machine.
 REQUEST_SECONDS = 180

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ditto_runtime::store::{Store, StoreError, StoreIdentity, Writer, WriterConfig};
+use ditto_daemon::store::{Store, StoreError, StoreIdentity, Writer, WriterConfig};
 
 /// Opens `NAME.redb`. An unusable file is replaced. If that fails too, the operator continues without the file.
 pub(crate) fn open(name: &'static str, state_dir: &Path, identity: StoreIdentity) -> Option<Writer> {

@@ -10,23 +10,24 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
+use ditto_announcement::{Announcement, ContractFlags, check_rules};
 use ditto_chain::{ChainConfig, ContractsConfig};
-use ditto_core::config::{ConfigError, Layers, Loaded};
-use ditto_core::doctor::network::Shared;
-use ditto_core::exposed::shown;
-use ditto_core::keystore::SecretSource;
-use ditto_core::onchain_config::{Announcement, ContractFlags, check_rules};
-use ditto_core::telemetry::TelemetryConfig;
-use ditto_core::{Role, find_state_dir, own_layers};
+use ditto_config::{ConfigError, Layers, Loaded};
+use ditto_daemon::owner;
+use ditto_daemon::stage::StageConfig;
+use ditto_daemon::store::WriterConfig;
 use ditto_executor::config::ExecutorConfig;
+use ditto_host::exposed::shown;
+use ditto_keys::keystore::SecretSource;
 use ditto_p2p::P2pConfig;
 use ditto_protocol::network::NetworkConfig;
-use ditto_runtime::owner;
-use ditto_runtime::stage::StageConfig;
-use ditto_runtime::store::WriterConfig;
 use ditto_sandbox::SandboxConfig;
+use ditto_service::doctor::network::Shared;
+use ditto_service::{Role, find_state_dir, own_layers};
 use ditto_settlement::ChallengesConfig;
+use ditto_telemetry::TelemetryConfig;
 use ditto_tx::web3signer;
+use ditto_workflow::reads::ReadsConfig;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::abstain::AbstainConfig;
@@ -36,7 +37,6 @@ pub use self::workers::WorkersConfig;
 use crate::duties::standby::StandbyConfig;
 use crate::feeds::FeedsConfig;
 use crate::observe::history::HistoryConfig;
-use ditto_workflow::reads::ReadsConfig;
 
 #[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -233,7 +233,7 @@ impl OperatorConfig {
         loaded.value.standby.submission.resolve(loaded.origins.contains_key("standby.submission.max_fee_wei"));
         if let Some(stake) = &mut loaded.value.stake {
             stake.is_announced =
-                matches!(loaded.origins.get("stake.governance"), Some(ditto_core::config::Origin::Contract(_)));
+                matches!(loaded.origins.get("stake.governance"), Some(ditto_config::Origin::Contract(_)));
             if stake.stored_challenge && !loaded.value.challenges.automatic {
                 loaded.value.challenges.automatic = true;
                 if let Some(origin) = loaded.origins.get("stake.challenge").cloned() {

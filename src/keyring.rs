@@ -2,8 +2,8 @@
 
 use alloy::primitives::B256;
 use alloy::signers::local::PrivateKeySigner;
-use ditto_core::exposed::shown;
-use ditto_core::keystore::{KeyKind, SecretSource, SecretStorage};
+use ditto_host::exposed::shown;
+use ditto_keys::keystore::{KeyKind, SecretSource, SecretStorage};
 use ditto_protocol::bls::SecretKey;
 use ditto_tx::Signer;
 use ditto_tx::web3signer::Web3Signer;

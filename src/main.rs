@@ -7,12 +7,11 @@ use anyhow::Context;
 use clap::{CommandFactory, Parser, Subcommand};
 use clap_complete::Shell;
 use ditto_author::AuthorCommand;
-use ditto_core::address::parse_address;
-use ditto_core::console::{self, display_error};
-use ditto_core::hardening::forbid_dumps;
-use ditto_core::telemetry::catalog::{catalog, table};
-use ditto_core::terminal::with_causes;
-use ditto_core::{ConfigCommand, InstanceCommand, Role, with_priority};
+use ditto_config::address::parse_address;
+use ditto_host::console::{self, display_error};
+use ditto_host::hardening::forbid_dumps;
+use ditto_host::terminal::with_causes;
+use ditto_host::with_priority;
 use ditto_operator::commands::journal::{self, JournalCommand};
 use ditto_operator::commands::keys::{entry_point, epoch};
 use ditto_operator::commands::source::Source;
@@ -24,6 +23,8 @@ use ditto_operator::commands::{
 use ditto_operator::config::OperatorConfig;
 use ditto_operator::observe::metrics;
 use ditto_sandbox::HostAllocator;
+use ditto_service::{ConfigCommand, InstanceCommand, Role};
+use ditto_telemetry::catalog::{catalog, table};
 use mimalloc::MiMalloc;
 
 /// Stages free what other threads allocated, which costs the C library's allocator a fifth of the operator's time.

@@ -13,13 +13,13 @@ use std::path::Path;
 use std::sync::Arc;
 
 use ditto_chain::Clients;
-use ditto_core::telemetry::{Readiness, Serving, supervisor};
+use ditto_daemon::stage::Pipeline;
 use ditto_executor::service::Executor;
 use ditto_p2p::{Event, Network, Transport};
 use ditto_protocol::clock::Clock;
 use ditto_protocol::consent::SigningDomain;
-use ditto_runtime::stage::Pipeline;
 use ditto_sandbox::Sandbox;
+use ditto_telemetry::{Readiness, Serving, supervisor};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 

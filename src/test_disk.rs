@@ -6,8 +6,8 @@ use std::io;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
-use ditto_runtime::store::Marks;
-use ditto_runtime::store::redb::{self, BackendError};
+use ditto_daemon::store::Marks;
+use ditto_daemon::store::redb::{self, BackendError};
 
 /// A small random generator; its whole state is the printed seed.
 pub(crate) struct Rng(pub u64);

@@ -13,16 +13,16 @@ use clap::Args;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{EthCall, Header, LATEST, Rpc, RpcError, at};
 use ditto_executor::contracts::DittoEntryPoint::DittoEntryPointErrors;
+use ditto_host::terminal::{BOLD, DIM, GOOD, WARNING};
 use ditto_stake::bindings::challenges::ChallengeManager::ChallengeManagerErrors;
 use ditto_stake::bindings::treasury::Rewards::RewardsErrors;
 use ditto_stake::explain_revert;
 use ditto_tx::Signer;
+use ditto_tx::sender::{Intent, Payer, REPLACEMENT_NOTE, Sender};
 use serde_json::{Value, json};
 
 use crate::config::OperatorConfig;
 use crate::membership::Step;
-use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
-use ditto_tx::sender::{Intent, Payer, REPLACEMENT_NOTE, Sender};
 
 /// Whether to send, and the output format.
 #[derive(Args)]
@@ -294,7 +294,7 @@ pub(crate) fn refused(error: RpcError, contract: &str) -> anyhow::Error {
 }
 
 pub(crate) fn confirmed(json: bool) -> anyhow::Result<bool> {
-    let answer = if json { None } else { ditto_system::confirm("Send?")? };
+    let answer = if json { None } else { ditto_host::confirm("Send?")? };
     answer.context("pass `--yes` to send: cannot ask for confirmation here")
 }
 

@@ -10,11 +10,10 @@ use std::time::{Duration, Instant};
 
 use ditto_aggregator_benches::{Attesters, Hand, asking, batch, domain, network, result, stage, write};
 use ditto_chain::{ChainConfig, Heads, Rpc};
-use ditto_protocol::clock::SlotClock;
+use ditto_daemon::stage::{Actor, DONE, Deadline, Outcome, Pipeline};
 use ditto_p2p::{Event, PeerId, Role, VoteReply};
+use ditto_protocol::clock::SlotClock;
 use ditto_protocol::proposal::BatchId;
-use ditto_runtime::stage::{Actor, DONE, Deadline, Outcome, Pipeline};
-use ditto_core::telemetry::Readiness;
 use ditto_settlement::aggregate::Aggregate;
 use ditto_settlement::claims::Claims;
 use ditto_settlement::collect::Collect;
@@ -24,6 +23,7 @@ use ditto_settlement::ledger::{self, Ledger};
 use ditto_settlement::report::Report;
 use ditto_settlement::submit::Order;
 use ditto_settlement::verify;
+use ditto_telemetry::Readiness;
 use tokio_util::sync::CancellationToken;
 
 const ATTESTERS: usize = 1_000;
@@ -104,7 +104,7 @@ async fn run() {
     pipeline.actor(
         to_collect,
         Collect {
-        aggregator: None,
+            aggregator: None,
             network: network(),
             domain: domain(),
             config: CollectionConfig::default(),

@@ -7,25 +7,24 @@ use std::path::{Path, PathBuf};
 use alloy::primitives::{Address, B256};
 use alloy::signers::Signer as _;
 use alloy::signers::local::PrivateKeySigner;
+use ditto_announcement::{Announcement, ContractFlags, read_with_state};
 use ditto_chain::{ChainConfig, ContractsConfig};
-use ditto_core::config::{ConfigError, Layers, Loaded};
-use ditto_core::keystore::{KeyKind, SecretError, SecretSource};
-use ditto_core::onchain_config::{Announcement, ContractFlags, read_with_state};
-use ditto_core::telemetry::TelemetryConfig;
-use ditto_core::{Role, find_state_dir, own_layers};
+use ditto_config::{ConfigError, Layers, Loaded};
+use ditto_keys::keystore::{KeyKind, SecretError, SecretSource};
 use ditto_p2p::P2pConfig;
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
+use ditto_service::{Role, find_state_dir, own_layers};
 use ditto_settlement::ChallengesConfig;
-use ditto_tx::Signer;
-use ditto_tx::web3signer::{self, Web3Signer};
-use serde::{Deserialize, Serialize};
-
 pub use ditto_settlement::config::{
     CollectionConfig, EvidenceConfig, LedgerConfig, StagesConfig, StandbyConfig, SubmissionConfig, Tuning,
     VerificationConfig,
 };
+use ditto_telemetry::TelemetryConfig;
+use ditto_tx::Signer;
+use ditto_tx::web3signer::{self, Web3Signer};
+use serde::{Deserialize, Serialize};
 
 /// Prefix of the aggregator's environment variables.
 pub const ENV_PREFIX: &str = "DITTO_";
@@ -177,7 +176,7 @@ impl AggregatorConfig {
 
     fn from_layers(mut layers: Layers, announcement: Option<&Announcement>) -> Result<Loaded<Self>, ConfigError> {
         if let Some(announcement) = announcement {
-            ditto_core::onchain_config::with_any_registry(announcement).lay(&mut layers)?;
+            ditto_announcement::with_any_registry(announcement).lay(&mut layers)?;
             // The aggregator reads neither the registry nor other chains.
             let target = format!("chains.{}.", announcement.chain);
             layers.drop_announced(|key| {

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use ditto_chain::Heads;
-use ditto_core::telemetry::Check;
 use ditto_protocol::clock::SlotClock;
+use ditto_telemetry::Check;
 
 const INTERVAL: Duration = Duration::from_millis(250);
 /// A block may be this many slots ahead of the clock. Beyond that, all proposals seem to come from the future.

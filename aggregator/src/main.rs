@@ -9,23 +9,24 @@ use clap::{Args, CommandFactory, Parser, Subcommand};
 use clap_complete::Shell;
 use ditto_aggregator::config::{AggregatorConfig, with_pipeline};
 use ditto_aggregator::{doctor, node};
+use ditto_announcement::{ContractFlags, parse_with_contract};
 use ditto_chain::{Rpc, RpcUrl};
-use ditto_core::config::{ConfigError, Loaded, parse_key_value};
-use ditto_core::doctor::network::{Shared, ask};
-use ditto_core::doctor::show as show_findings;
-use ditto_core::hardening::forbid_dumps;
-use ditto_core::keystore::command::{self, KeystoreCommand};
-use ditto_core::onchain_config::{ContractFlags, parse_with_contract};
-use ditto_core::telemetry::catalog::{catalog, table};
-use ditto_core::telemetry::reload::InForce;
-use ditto_core::telemetry::{Metrics, log};
-use ditto_core::top::{self, TopOptions};
-use ditto_core::{ConfigCommand, InstanceCommand, Role, console, with_priority};
+use ditto_config::{ConfigError, Loaded, parse_key_value};
+use ditto_daemon::store::StoreError;
+use ditto_host::hardening::forbid_dumps;
+use ditto_host::{console, with_priority};
+use ditto_keys::keystore::command::{self, KeystoreCommand};
 use ditto_protocol::clock::{Clock, SystemClock};
-use ditto_runtime::store::StoreError;
+use ditto_service::doctor::network::{Shared, ask};
+use ditto_service::doctor::show as show_findings;
+use ditto_service::top::{self, TopOptions};
+use ditto_service::{ConfigCommand, InstanceCommand, Role};
 use ditto_settlement::evidence::{RecordFile, export};
 use ditto_settlement::ledger::{self, LedgerError, TaskRecord, TaskState};
 use ditto_settlement::report;
+use ditto_telemetry::catalog::{catalog, table};
+use ditto_telemetry::reload::InForce;
+use ditto_telemetry::{Metrics, log};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 
@@ -134,7 +135,7 @@ struct Source {
 impl Source {
     fn load(&self) -> anyhow::Result<AggregatorConfig> {
         let mut loaded = self.loaded()?;
-        ditto_core::onchain_config::follow_announced_editions(&mut loaded.value.network, &loaded.origins);
+        ditto_announcement::follow_announced_editions(&mut loaded.value.network, &loaded.origins);
         let mut config = loaded.into_value();
         config.telemetry.log.filter = with_pipeline(&config.telemetry.log.filter);
         Ok(config)

@@ -5,21 +5,21 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::Address;
+use ditto_announcement::{ContractsError, Follower};
 use ditto_chain::{ChainConfig, Clients, ContractsConfig, Heads, Rpc, RpcConfigError};
-use ditto_core::onchain_config::{ContractsError, Follower};
-use ditto_core::telemetry::status::Status;
-use ditto_core::telemetry::{self, Check, Metrics, Readiness, Serving, StatusFn, TelemetryError, supervisor};
-use ditto_core::top::log_status;
+use ditto_daemon::owner;
+use ditto_daemon::stage::Pipeline;
 use ditto_p2p::admission::{AcceptedSets, SetAdmission};
 use ditto_p2p::{self as p2p, Event, KeyFileError, Network, P2pError};
 use ditto_protocol::clock::{SlotClock, SystemClock};
 use ditto_protocol::network::NetworkConfig;
-use ditto_runtime::owner;
-use ditto_runtime::stage::Pipeline;
+use ditto_service::top::log_status;
 use ditto_settlement::governance::Governance;
 use ditto_settlement::service::{self, Checks, Service, ServiceError};
 use ditto_settlement::submit::RightOfWay;
 use ditto_settlement::{Watcher, contracts_check, edition_check};
+use ditto_telemetry::status::Status;
+use ditto_telemetry::{Check, Metrics, Readiness, Serving, StatusFn, TelemetryError, supervisor};
 use ditto_tx::{Account, Signer};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
@@ -156,7 +156,7 @@ pub async fn run(
     };
     let status = vitals.answers(pipeline.depths());
     let ledger_failed = ledger.failed();
-    let serving = telemetry::serve(&config.telemetry, metrics, readiness.clone(), status.clone()).await?;
+    let serving = ditto_telemetry::serve(&config.telemetry, metrics, readiness.clone(), status.clone()).await?;
     let logging = tokio::spawn(log_status_until(status, readiness.clone(), tasks_stop.clone()));
     supervisor::up(readiness, tasks_stop.clone());
 
@@ -249,7 +249,7 @@ fn watcher(
 async fn prepare_disk(config: &AggregatorConfig, metrics: &Metrics) -> Result<(), StartError> {
     owner::create_dir_all(&config.state_dir, 0o777)
         .map_err(|cause| StartError::StateDir { path: config.state_dir.clone(), cause })?;
-    telemetry::disk::watch(&config.state_dir);
+    ditto_telemetry::disk::watch(&config.state_dir);
     let status = Status {
         binary: "ditto-aggregator".to_owned(),
         version: env!("CARGO_PKG_VERSION").to_owned(),
@@ -257,7 +257,7 @@ async fn prepare_disk(config: &AggregatorConfig, metrics: &Metrics) -> Result<()
         target_chain: config.network.target_chain,
         ..Status::default()
     };
-    Ok(telemetry::disk::wait_for_space(&config.telemetry, metrics, status).await?)
+    Ok(ditto_telemetry::disk::wait_for_space(&config.telemetry, metrics, status).await?)
 }
 
 /// What the background tasks behind the readiness checks share.
@@ -272,8 +272,8 @@ impl Monitors<'_> {
     /// Starts the tasks that follow the disk, the announcement, the edition, the head, the term and a remote signer.
     fn start(self, rpc: Arc<Rpc>, contracts: ContractsConfig, signer: &Signer, clock: &SlotClock) {
         let Self { config, heads, readiness, stop } = self;
-        telemetry::disk::follow(readiness.check("disk"), stop.clone());
-        telemetry::reload::report_to(readiness.check("configuration"));
+        ditto_telemetry::disk::follow(readiness.check("disk"), stop.clone());
+        ditto_telemetry::reload::report_to(readiness.check("configuration"));
         let follower = Follower {
             network: config.network.clone(),
             rpc,
@@ -283,7 +283,7 @@ impl Monitors<'_> {
         };
         // Health and metrics must answer while the endpoint is down, so only transactions wait for the announced
         // builders.
-        ditto_core::onchain_config::follow_for_submitting(follower, &config.state_dir, stop.clone());
+        ditto_announcement::follow_for_submitting(follower, &config.state_dir, stop.clone());
         let edition = edition_check::watch(config.network.clone(), clock.clone(), readiness.check("edition"));
         tokio::spawn(stop.clone().run_until_cancelled_owned(edition));
         let max_age = config.submission.max_head_age_seconds;

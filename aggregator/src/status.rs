@@ -5,15 +5,15 @@ use std::time::Instant;
 
 use alloy::primitives::{Address, B256};
 use ditto_chain::Heads;
-use ditto_core::telemetry::status::{BalanceStatus, ChainStatus, SetStatus, Status};
-use ditto_core::telemetry::{Readiness, StatusFn};
+use ditto_daemon::stage::Depths;
 use ditto_p2p::Network;
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::network::NetworkConfig;
-use ditto_runtime::stage::Depths;
 use ditto_settlement::governance::Governance;
 use ditto_settlement::ledger::Ledger;
 use ditto_settlement::report::Report;
+use ditto_telemetry::status::{BalanceStatus, ChainStatus, SetStatus, Status};
+use ditto_telemetry::{Readiness, StatusFn};
 use serde_json::json;
 
 /// The components from which `/status` reads.

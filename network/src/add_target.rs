@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use alloy::primitives::Address;
-use ditto_core::config::presets::Preset;
+use ditto_config::presets::Preset;
 
 use crate::error::{Error, Result, require};
 use crate::planner::Planner;

@@ -1,11 +1,11 @@
 //! Renders the announcement, and checks it with the nodes' own loader.
 
-use ditto_core::onchain_config::{
+use ditto_announcement::{
     Addresses, Announced, FOUNDER_PREFIX, NOTICE_SLOTS, extension_lines, needs_notice, settled_text, validate,
 };
+use ditto_host::Untrusted;
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::network::NetworkConfig;
-use ditto_system::Untrusted;
 use serde_json::json;
 
 use crate::bindings::AttestationCenter;
@@ -120,7 +120,7 @@ pub fn check_text(planner: &mut Planner, center: Contract, slots: SlotSchedule, 
 /// During a notice, the earlier text that nodes still follow.
 fn read_settled_text(planner: &mut Planner, center: Contract) -> Result<Option<String>> {
     let remote = planner.fork(center.chain)?.remote();
-    let read = ditto_core::onchain_config::Announcement::at(&remote.rpc, center.address, remote.head.hash);
+    let read = ditto_announcement::Announcement::at(&remote.rpc, center.address, remote.head.hash);
     match tokio::runtime::Handle::current().block_on(read) {
         Ok(announcement) => Ok(settled_text(&announcement).map(str::to_owned)),
         // The caller then refuses the new text, which is the safe outcome.

@@ -1,12 +1,12 @@
 //! Verifies a deployment: its code, wiring, delays and rights.
 
 use alloy::primitives::Address;
+use ditto_announcement::{Announced, foreign_power_source};
 use ditto_chain::released;
-use ditto_core::doctor::{Finding, Findings};
-use ditto_core::onchain_config::{Announced, foreign_power_source};
+use ditto_host::Untrusted;
 use ditto_protocol::edition::EDITION;
+use ditto_service::doctor::{Finding, Findings};
 use ditto_stake::unlisted_strategies;
-use ditto_system::Untrusted;
 use revm::bytecode::opcode::PUSH32;
 use tokio::runtime::Handle;
 
@@ -267,7 +267,7 @@ fn check_delays(
         );
     }
     let wait = if deployment.manual_power_source(planner)?.is_some() { notice } else { settle };
-    if notice < ditto_core::onchain_config::NOTICE_SECONDS {
+    if notice < ditto_announcement::NOTICE_SECONDS {
         let detail = format!("governance can take control of sessions after {}", duration(notice));
         findings.warn(SETTINGS, "notice", detail, "keep only test funds here, or watch it with `workflow watch`");
     }

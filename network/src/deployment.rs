@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, keccak256};
 use alloy::sol_types::SolValue;
-use ditto_core::onchain_config::{Announced, validate};
+use ditto_announcement::{Announced, validate};
 use ditto_protocol::clock::SlotSchedule;
 
 use crate::bindings::{AttestationCenter, OBLS};
@@ -102,9 +102,8 @@ impl Deployment {
         let announced = validate(&text, chain, slots).map_err(|error| error.to_string());
         let valid = announced.as_ref().ok();
         let l1 = valid.and_then(|valid| valid.addresses.l1_chain).or(layout.and_then(|layout| layout.l1_chain));
-        let layout = layout.or_else(|| {
-            Some(Layout::new(ditto_core::onchain_config::founder(&text)?, &valid?.network.name, chain, l1))
-        });
+        let layout =
+            layout.or_else(|| Some(Layout::new(ditto_announcement::founder(&text)?, &valid?.network.name, chain, l1)));
         let unreachable_l1 = l1.filter(|l1| !planner.reaches(*l1));
         let reachable_l1 = if unreachable_l1.is_none() { l1 } else { None };
         let chain_of = |kind: Kind| if kind.is_on_l1() { reachable_l1 } else { Some(chain) };

@@ -1,6 +1,6 @@
 //! Checks and explains changes of the editions' first slots, above all the hard fork to this release's edition.
 
-use ditto_core::onchain_config::{NOTICE_SECONDS, NOTICE_SLOTS, earliest_edition_start};
+use ditto_announcement::{NOTICE_SECONDS, NOTICE_SLOTS, earliest_edition_start};
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::edition::{EDITION, EditionStarts};
 

@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 
 use alloy::primitives::{Address, U256};
+use ditto_announcement::ContractsError;
 use ditto_chain::RpcError;
-use ditto_core::config::ConfigError;
-use ditto_core::onchain_config::ContractsError;
+use ditto_config::ConfigError;
 
 use crate::units::ether;
 

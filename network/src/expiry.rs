@@ -5,7 +5,7 @@
 
 use alloy::primitives::keccak256;
 use alloy::sol_types::{SolCall, SolValue};
-use ditto_core::onchain_config::{Announced, NOTICE_SLOTS, validate};
+use ditto_announcement::{Announced, NOTICE_SLOTS, validate};
 use ditto_protocol::clock::{Slot, SlotSchedule};
 
 use crate::bindings::{AnnouncementGuard, NetworkDeployer};

@@ -7,8 +7,8 @@ use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, B256, U256};
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::registration;
-use ditto_core::keystore::{self, Cost, KeyKind, Password, PasswordSource, SecretSource};
-use ditto_core::secret::Secret;
+use ditto_keys::keystore::{self, Cost, KeyKind, Password, PasswordSource, SecretSource};
+use ditto_keys::secret::Secret;
 use ditto_protocol::bls::SecretKey;
 use serde_json::{Value, json};
 

@@ -274,7 +274,7 @@ pub fn call(planner: &mut Planner, deployment: &Deployment, path: &str, argument
     let mut values = Vec::new();
     for (input, text) in function.inputs.iter().zip(arguments) {
         if input.ty == "address" {
-            ditto_core::address::parse_address(text).map_err(|problem| Error::invalid(&input.name, problem))?;
+            ditto_config::address::parse_address(text).map_err(|problem| Error::invalid(&input.name, problem))?;
         }
         values.push(
             input.resolve().and_then(|ty| ty.coerce_str(text)).map_err(|error| Error::invalid(&input.name, error))?,

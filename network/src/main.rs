@@ -5,11 +5,11 @@ mod cli;
 use std::process::ExitCode;
 
 use clap::Parser;
-use ditto_core::console;
+use ditto_host::console;
 
 fn main() -> ExitCode {
     console::begin("ditto-network");
-    if let Err(error) = ditto_core::hardening::forbid_dumps() {
+    if let Err(error) = ditto_host::hardening::forbid_dumps() {
         eprintln!("ditto-network: cannot disable core dumps: {error}");
     }
     let arguments = cli::Cli::parse();

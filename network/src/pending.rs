@@ -5,7 +5,7 @@ use std::fmt::Debug;
 
 use alloy::primitives::{Address, U256, keccak256};
 use alloy::sol_types::SolCall;
-use ditto_core::onchain_config::{Announcement, Deployer, noticed};
+use ditto_announcement::{Announcement, Deployer, noticed};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_stake::rewards::{FORFEITS_DEFINITION, FORFEITS_RATE};
 use serde::Serialize;
@@ -265,7 +265,7 @@ impl Scan<'_> {
         for (slot, rules) in self.deployment.announced.iter().flat_map(|announced| &announced.changes) {
             let from = self.deployment.slots.start_seconds(*slot);
             if from > self.now {
-                let rules = ditto_core::onchain_config::change_settings(rules).join("; ");
+                let rules = ditto_announcement::change_settings(rules).join("; ");
                 let detail = format!("{rules}; to withdraw it, remove it from the file and run `apply`");
                 self.found.push(self.change(&format!("changes.{slot}"), detail, from));
             }

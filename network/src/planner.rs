@@ -6,8 +6,8 @@ use std::collections::btree_map::Entry;
 
 use alloy::primitives::{Address, U256, keccak256};
 use alloy::sol_types::SolCall;
+use ditto_announcement::check_contracts;
 use ditto_chain::Header;
-use ditto_core::onchain_config::check_contracts;
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_tx::sender::Payer;
 use revm::context::result::ExecutionResult;

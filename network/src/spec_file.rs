@@ -3,11 +3,11 @@
 use std::path::Path;
 
 use alloy::primitives::Address;
+use ditto_announcement::{NOTICE_SECONDS, NOTICE_SLOTS, change_settings, needs_notice};
 use ditto_chain::RpcError;
-use ditto_core::address::parse_address;
-use ditto_core::config::Layers;
-use ditto_core::config::presets::Preset;
-use ditto_core::onchain_config::{NOTICE_SECONDS, NOTICE_SLOTS, change_settings, needs_notice};
+use ditto_config::Layers;
+use ditto_config::address::parse_address;
+use ditto_config::presets::Preset;
 use ditto_protocol::edition::EditionStarts;
 use ditto_protocol::network::Change;
 use ditto_protocol::{Chain, DEFAULT_SERVICE_GAS};
@@ -217,7 +217,7 @@ pub(crate) fn read(path: &Path) -> Result<String> {
         "{} does not exist; `ditto-network init` creates it, and `--contract-addr` names an existing network",
         path.display()
     );
-    ditto_core::text::read(path).map_err(Error::file(path))
+    ditto_host::text::read(path).map_err(Error::file(path))
 }
 
 pub(crate) fn parse(path: &Path, text: &str) -> Result<Spec> {

@@ -4,8 +4,8 @@
 //! Operators interpret those executions by slot. So both networks need the same slots, and the same rules for past slots.
 
 use alloy::primitives::Address;
-use ditto_core::config::presets::Preset;
-use ditto_core::onchain_config::{Announced, Announcement};
+use ditto_announcement::{Announced, Announcement};
+use ditto_config::presets::Preset;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::edition::{EDITION, EditionStarts};
 use ditto_protocol::network::{Change, Changes, NetworkConfig};
@@ -50,7 +50,7 @@ pub fn init_successor(planner: &mut Planner, new: &Founding, center: Address) ->
     );
     let mut tables = toml::to_string(&tables).map_err(unwritable)?;
     for (slot, change) in without_aggregators(&old.changes) {
-        tables += &format!("\n[changes.{slot}]\n{}\n", ditto_core::onchain_config::change_settings(&change).join("\n"));
+        tables += &format!("\n[changes.{slot}]\n{}\n", ditto_announcement::change_settings(&change).join("\n"));
     }
     let parts = text.split_once("\n[network]\n").and_then(|(head, rest)| Some((head, rest.split_once("\n[p2p]\n")?.1)));
     let (head, tail) = parts.ok_or_else(|| Error::invalid(KEY, "the template has no [network] table"))?;

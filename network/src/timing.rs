@@ -2,8 +2,8 @@
 
 use alloy::primitives::Address;
 use alloy::sol_types::SolCall;
-use ditto_core::config::presets::Preset;
-use ditto_core::onchain_config::Announced;
+use ditto_announcement::Announced;
+use ditto_config::presets::Preset;
 use ditto_protocol::Chain;
 use ditto_protocol::network::NetworkConfig;
 

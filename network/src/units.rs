@@ -2,7 +2,7 @@
 
 use alloy::primitives::U256;
 use alloy::primitives::utils::parse_ether;
-use ditto_core::exact_ether;
+use ditto_service::exact_ether;
 
 pub(crate) const DAY: u64 = 86_400;
 

@@ -34,7 +34,7 @@ def confinement(network: Installation) -> None:
 
 def reload(network: Installation) -> None:
     for service in network.services:
-        network.host.edit(config_of(service), r"filter = .*", 'filter = "info,ditto_core::top=debug"')
+        network.host.edit(config_of(service), r"filter = .*", 'filter = "info,ditto_service::top=debug"')
         network.host.run(f"systemctl reload {service}")
     wait_for("new log filters", lambda: all("log filter updated" in log_of(network, unit) for unit in network.services))
 

@@ -4,8 +4,8 @@ use std::ffi::OsString;
 
 use clap::Parser;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
-use ditto_core::console;
-use ditto_core::onchain_config::parse_with_contract;
+use ditto_announcement::parse_with_contract;
+use ditto_host::console;
 
 /// The options of [`super::source::Source`], which all take a value.
 const CONFIG_OPTIONS: [&str; 6] = ["--config", "--set", "--preset", "--node-url", "--contract-addr", "-c"];

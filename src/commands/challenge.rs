@@ -8,6 +8,8 @@ use anstream::println;
 use anyhow::{Context, anyhow, bail, ensure};
 use clap::Args;
 use ditto_chain::{Request, Rpc};
+use ditto_host::Untrusted;
+use ditto_host::terminal::{BOLD, DIM};
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_settlement::evidence::{Kind, Record, RecordFile, export, paths_in, record_paths};
 use ditto_settlement::{Answer, Challenger, Reason, SlasherClient};
@@ -18,8 +20,6 @@ use serde_json::{Value, json};
 use super::connect_target;
 use crate::config::OperatorConfig;
 use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out, refused};
-use ditto_core::terminal::{BOLD, DIM};
-use ditto_system::Untrusted;
 
 const HONEST: &str = "which an honest operator with a faulty endpoint can cause too";
 const BOUNTY: &str = "L1 pays any bounty for contradictory votes to the first who sends them with `--l1`.";

@@ -4,10 +4,10 @@
 use std::sync::Arc;
 
 use ditto_chain::{ChainConfig, Rpc};
-use ditto_core::config::Loaded;
-use ditto_core::doctor::network::{Contract, ask, id};
-use ditto_core::exposed::without_keys;
-use ditto_core::telemetry::log;
+use ditto_config::Loaded;
+use ditto_host::exposed::without_keys;
+use ditto_service::doctor::network::{Contract, ask, id};
+use ditto_telemetry::log;
 
 use super::doctor::announced_chains;
 use super::executor::{ExecutorTarget, NotConnected};

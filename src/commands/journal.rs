@@ -6,11 +6,11 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use anyhow::Context;
 use clap::Subcommand;
-use ditto_core::exposed::shown;
-use ditto_core::keystore::write_new_when;
-use ditto_core::text;
+use ditto_daemon::store::StoreIdentity;
+use ditto_host::exposed::shown;
+use ditto_host::text;
+use ditto_keys::keystore::write_new_when;
 use ditto_protocol::clock::{Clock, Slot, SystemClock};
-use ditto_runtime::store::StoreIdentity;
 
 use super::leaving::other_chains;
 use crate::config::{OperatorConfig, make_state_dir};

@@ -11,7 +11,8 @@ use chrono::DateTime;
 use clap::{Args, Subcommand};
 use ditto_chain::bindings::obls::OBLS::powerSourceCall;
 use ditto_chain::{Batcher, ContractsConfig, Rpc, SetReader};
-use ditto_core::address::parse_address;
+use ditto_config::address::parse_address;
+use ditto_host::terminal::{BOLD, DIM};
 use ditto_protocol::consent::SigningDomain;
 use ditto_stake::bindings::handler::InternalTaskHandler::rewardsCall;
 use ditto_stake::bindings::treasury::Rewards::{claimCall, freeCall, settledOfCall};
@@ -21,7 +22,6 @@ use serde_json::{Value, json};
 use super::connect_target;
 use crate::config::OperatorConfig;
 use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out_claim};
-use ditto_core::terminal::{BOLD, DIM};
 
 /// Options of `rewards`.
 #[derive(Args)]

@@ -4,16 +4,16 @@ use std::path::Path;
 use std::sync::Arc;
 
 use clap::Args;
-use ditto_core::telemetry::reload::InForce;
-use ditto_core::telemetry::{log, supervisor};
+use ditto_host::terminal::with_causes;
 use ditto_protocol::clock::SystemClock;
+use ditto_telemetry::reload::InForce;
+use ditto_telemetry::{log, supervisor};
 use tokio::signal::unix::{SignalKind, signal};
 
 use super::journal;
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;
 use crate::node::Node;
-use ditto_core::terminal::with_causes;
 
 /// Options of `run`.
 #[derive(Args)]

@@ -5,12 +5,12 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use ditto_announcement::{ContractFlags, follow_announced_editions};
 use ditto_chain::ChainConfig;
-use ditto_core::config::{Layers, Loaded, OPERATOR_FLAG_VARIABLES, parse_key_value};
-use ditto_core::onchain_config::{ContractFlags, follow_announced_editions};
-use ditto_core::telemetry::TelemetryConfig;
+use ditto_config::{Layers, Loaded, OPERATOR_FLAG_VARIABLES, parse_key_value};
 use ditto_executor::entry_point_at;
 use ditto_executor::service::StartError;
+use ditto_telemetry::TelemetryConfig;
 use serde::Deserialize;
 
 use super::check;

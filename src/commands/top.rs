@@ -1,14 +1,13 @@
-//! `ditto-operator top`: the command. [`ditto_core::top`] does the work.
+//! `ditto-operator top`: the command. [`ditto_service::top`] does the work.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;
 
 use anyhow::bail;
 use clap::Args;
-use ditto_core::console::display_error;
-use ditto_core::top::{self, TopError, TopOptions};
-
-use ditto_core::terminal::with_causes;
+use ditto_host::console::display_error;
+use ditto_host::terminal::with_causes;
+use ditto_service::top::{self, TopError, TopOptions};
 
 /// The default address of an operator.
 const DEFAULT_ADDRESS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 9_400);

@@ -2,6 +2,8 @@
 
 use anyhow::Context;
 use clap::Args;
+use ditto_host::Untrusted;
+use ditto_host::terminal::with_causes;
 use ditto_protocol::clock::{Clock, Slot, SystemClock};
 use ditto_protocol::network::NetworkConfig;
 
@@ -9,8 +11,6 @@ use crate::config::OperatorConfig;
 use crate::membership::target_chain;
 use crate::observe::history::{Event, Line, chain, is_ended, trace};
 use crate::slashing_protection::Journal;
-use ditto_core::terminal::with_causes;
-use ditto_system::Untrusted;
 
 #[derive(Args)]
 pub struct TraceOptions {

@@ -11,15 +11,15 @@ use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
 use anyhow::{Context, bail, ensure};
 use clap::Args;
+use ditto_announcement::Announcement;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::{
     Batcher, ChainConfig, Heads, LATEST, LogFilter, LogPager, Request, Rpc, RpcUrl, first_block, read_head,
 };
-use ditto_core::address::parse_address;
-use ditto_core::onchain_config::Announcement;
-use ditto_core::telemetry::{Metrics, Readiness, TelemetryConfig, serve};
-use ditto_core::terminal::with_causes;
-use ditto_core::with_priority;
+use ditto_config::address::parse_address;
+use ditto_host::terminal::with_causes;
+use ditto_host::with_priority;
+use ditto_telemetry::{Metrics, Readiness, TelemetryConfig, serve};
 use ditto_workflow::slot::Chains;
 use serde_json::json;
 use tokio::sync::watch;

@@ -7,8 +7,9 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use alloy::primitives::Address;
-use ditto_core::terminal::with_causes;
-use ditto_core::{keystore, with_priority};
+use ditto_host::terminal::with_causes;
+use ditto_host::with_priority;
+use ditto_keys::keystore;
 
 pub(super) struct Position {
     /// `None` without a home directory.
@@ -19,7 +20,7 @@ pub(super) struct Position {
 
 impl Position {
     pub(super) fn new(directory: Option<&Path>, chain: u64, center: Address) -> Self {
-        let directory = directory.map(Path::to_owned).or_else(|| ditto_runtime::state_home("ditto-verifier"));
+        let directory = directory.map(Path::to_owned).or_else(|| ditto_daemon::state_home("ditto-verifier"));
         if directory.is_none() {
             warn("without `--state-dir`, a restart begins at the latest block");
         }

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use anyhow::{Context, ensure};
 use clap::Args;
-use ditto_core::telemetry::reload::InForce;
-use ditto_core::telemetry::{Metrics, Readiness, log, serve, supervisor};
-use ditto_core::terminal::with_causes;
+use ditto_host::terminal::with_causes;
+use ditto_telemetry::reload::InForce;
+use ditto_telemetry::{Metrics, Readiness, log, serve, supervisor};
 use serde_json::json;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;

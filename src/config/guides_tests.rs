@@ -2,9 +2,9 @@
 #![allow(clippy::unwrap_used)]
 
 use ditto_aggregator::config::AggregatorConfig;
-use ditto_core::config::presets::Preset;
-use ditto_core::onchain_config::ContractFlags;
-use ditto_core::telemetry::LogFormat;
+use ditto_announcement::ContractFlags;
+use ditto_config::presets::Preset;
+use ditto_telemetry::LogFormat;
 
 use super::OperatorConfig;
 

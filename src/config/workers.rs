@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::path::PathBuf;
 
 use async_nats::ServerAddr;
-use ditto_core::keystore::SecretSource;
+use ditto_keys::keystore::SecretSource;
 use serde::{Deserialize, Serialize};
 
 /// The connection between an operator and its simulation workers.

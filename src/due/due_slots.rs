@@ -1,9 +1,9 @@
 //! Finds the due times of a workflow's schedules.
 
 use alloy::primitives::B256;
+use ditto_daemon::cache::Cache;
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::task::WorkflowId;
-use ditto_runtime::cache::Cache;
 use ditto_workflow::registry::Workflow;
 
 /// Most workflows whose last due time is cached, in some 40 MB.
@@ -50,10 +50,10 @@ impl DueSlots {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
+    use ditto_workflow::registry::triggers::Trigger;
     use proptest::prelude::*;
 
     use super::*;
-    use ditto_workflow::registry::triggers::Trigger;
 
     const SCHEDULE: SlotSchedule = SlotSchedule { genesis_seconds: 0, slot_seconds: 2 };
 

@@ -27,7 +27,9 @@ use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, Bytes};
+pub(crate) use attempts::Origin;
 use ditto_chain::{Batcher, ChainConfig, ContractsConfig};
+use ditto_daemon::stage::Deadline;
 pub use ditto_evaluator::Unknown;
 use ditto_evaluator::{NotDue, Owed, Stop};
 use ditto_protocol::clock::Slot;
@@ -35,8 +37,13 @@ use ditto_protocol::evidence::Observation;
 use ditto_protocol::network::{NetworkConfig, PinTimes, reads_chain};
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::{Occurrence, WorkflowId};
-use ditto_runtime::stage::Deadline;
 use ditto_sandbox::ReadAnswer;
+use ditto_workflow::reads::ReadCache;
+use ditto_workflow::registry::triggers::Span;
+use ditto_workflow::registry::{REVERTS, Workflow};
+use due_slots::DueSlots;
+use old_reads::OldReads;
+pub(crate) use order::sort;
 use tokio::sync::Semaphore;
 
 use crate::feeds::{Feeds, Inputs};
@@ -48,13 +55,6 @@ use crate::observe::failures::{Failures, Work};
 use crate::slot_state::context::SlotContext;
 use crate::slot_state::derived::{Derived, Lineage};
 use crate::slot_state::in_flight::InFlight;
-pub(crate) use attempts::Origin;
-use ditto_workflow::reads::ReadCache;
-use ditto_workflow::registry::triggers::Span;
-use ditto_workflow::registry::{REVERTS, Workflow};
-use due_slots::DueSlots;
-use old_reads::OldReads;
-pub(crate) use order::sort;
 
 /// An occurrence that is due, or may be.
 #[derive(Clone, Debug)]

@@ -5,16 +5,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::B256;
+use ditto_daemon::stage::Deadline;
 use ditto_evaluator::overlapping_attempts;
 use ditto_protocol::clock::Slot;
-
-use ditto_runtime::stage::Deadline;
 use ditto_workflow::registry::{REVERTS, Workflow};
 
 use super::{Candidate, NotDue, Occurrences, Stop, TriggerCheck, Unknown, pin_of};
 use crate::index::events::EventQuery;
 use crate::index::executions::{BitmapRange, SPENT};
-
 use crate::slot_state::context::SlotContext;
 
 /// Workflows that wait for the index at the same time: half of the checks in progress, so that due ones get through.

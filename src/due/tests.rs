@@ -9,19 +9,24 @@ use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
 use alloy::primitives::{Address, B256, U256, keccak256};
-use alloy::sol_types::SolEvent;
-use alloy::sol_types::{SolCall, SolValue};
+use alloy::sol_types::{SolCall, SolEvent, SolValue};
 use alloy::transports::http::reqwest::Url;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_chain::{Head, MockTransport, Rpc};
+use ditto_daemon::stage::Deadline;
 use ditto_evaluator::{Cursor, Part, Position, Trailer};
 use ditto_protocol::edition::EditionStarts;
 use ditto_protocol::proposal::hash_pins;
 use ditto_protocol::task::{Region, Share};
 use ditto_protocol::userop::lane_key;
 use ditto_sandbox::Read;
-use ditto_workflow::registry::triggers::Condition;
+use ditto_workflow::reads::{ReadsConfig, SlotReads};
+use ditto_workflow::registry::options::Options;
+use ditto_workflow::registry::triggers::{
+    Comparison, Condition, EventFilter, KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, Reading,
+    Trigger,
+};
 use futures::future::BoxFuture;
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -33,12 +38,6 @@ use crate::load::visits::Visits;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::ending::{Ending, Run, remember};
 use crate::scheduler::Scheduler;
-use ditto_runtime::stage::Deadline;
-use ditto_workflow::reads::{ReadsConfig, SlotReads};
-use ditto_workflow::registry::options::Options;
-use ditto_workflow::registry::triggers::{
-    Comparison, EventFilter, KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, Reading, Trigger,
-};
 
 mod chain;
 mod changes;
@@ -151,7 +150,7 @@ struct Operator {
     reads: Arc<ReadCache>,
     chain: Arc<Mutex<Chain>>,
     lag: u64,
-    store: Option<ditto_runtime::store::Writer>,
+    store: Option<ditto_daemon::store::Writer>,
 }
 
 type Slots = Vec<(Slot, Result<Vec<(u8, u64)>, Unknown>)>;
@@ -394,7 +393,7 @@ async fn a_condition_must_hold_at_the_pin_and_at_a_later_attempt() {
 #[tokio::test(start_paused = true)]
 #[test_fork::fork]
 async fn an_unanswered_check_is_unknown_unless_another_trigger_did_not_fire() {
-    let counted = || ditto_core::telemetry::measured("ditto_operator_triggers_unknown_total", &[]);
+    let counted = || ditto_telemetry::measured("ditto_operator_triggers_unknown_total", &[]);
     let before = counted();
     let bench = Bench::new();
     bench.chain().oracle = vec![(0, 5)];

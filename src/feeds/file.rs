@@ -6,8 +6,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use alloy::primitives::B256;
+use ditto_daemon::store::{ReadableTable, StoreError, StoreIdentity, TableDefinition, Writer, redb};
 use ditto_protocol::network::NetworkConfig;
-use ditto_runtime::store::{ReadableTable, StoreError, StoreIdentity, TableDefinition, Writer, redb};
 
 use super::Feeds;
 use crate::cache_file;
@@ -89,7 +89,7 @@ fn read(writer: &Writer) -> Result<Vec<StoredFeed>, StoreError> {
 
 #[cfg(test)]
 mod tests {
-    use ditto_testing::stores::assert_reads_released;
+    use ditto_fixtures::stores::assert_reads_released;
 
     use super::*;
 

@@ -2,9 +2,9 @@ use std::assert_matches;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::B256;
+use ditto_daemon::store::{TableDefinition, redb};
+use ditto_fixtures::{sign, signer, signer_key};
 use ditto_protocol::paymaster::Payer;
-use ditto_runtime::store::{TableDefinition, redb};
-use ditto_testing::{sign, signer, signer_key};
 use ditto_workflow::feeds::Source;
 use ditto_workflow::feeds::signed::FeedValue;
 use ditto_workflow::registry::options::Options;

@@ -1,8 +1,8 @@
 //! Keeps the final blocks that searches by time have found. Otherwise a restart would repeat one search for each workflow
 //! whose events begin at its publication.
 
+use ditto_daemon::store::{ReadableTable, ReadableTableMetadata, TableDefinition, WriteTransaction, Writer, redb};
 use ditto_protocol::proposal::Pin;
-use ditto_runtime::store::{ReadableTable, ReadableTableMetadata, TableDefinition, WriteTransaction, Writer, redb};
 
 use super::write_behind::WriteBehind;
 
@@ -66,7 +66,7 @@ fn write(tx: &WriteTransaction, changes: &[Change]) -> Result<(), redb::Error> {
 
 #[cfg(test)]
 mod tests {
-    use ditto_testing::stores::assert_reads_released;
+    use ditto_fixtures::stores::assert_reads_released;
 
     use super::*;
 

@@ -12,17 +12,17 @@ use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
 use ditto_chain::{Header, Request, last_at};
+use ditto_daemon::cache::Cache;
+use ditto_daemon::store::Writer;
 use ditto_protocol::proposal::Pin;
-use ditto_runtime::store::Writer;
 use ditto_sandbox::{Read, ReadAnswer};
+use ditto_workflow::reads::ReadCache;
 use futures::future::{BoxFuture, FutureExt, Shared};
 use parking_lot::Mutex;
 use tokio::sync::{OnceCell, Semaphore};
 
 use super::block_store::BlockStore;
 use super::{SETTLED_SECONDS, Unknown};
-use ditto_runtime::cache::Cache;
-use ditto_workflow::reads::ReadCache;
 
 /// Blocks behind the pin that a reorganisation may still replace; the registry uses the same number.
 pub(crate) const REORG_DEPTH: u64 = 64;

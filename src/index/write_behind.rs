@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ditto_runtime::store::{ReadTransaction, WriteTransaction, Writer, redb};
+use ditto_daemon::store::{ReadTransaction, WriteTransaction, Writer, redb};
 use tokio::sync::mpsc;
 use tokio_util::task::AbortOnDropHandle;
 

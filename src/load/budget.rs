@@ -4,11 +4,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ditto_chain::{Batcher, ContractsConfig};
+use ditto_daemon::stage::Deadline;
 use ditto_protocol::Chain;
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::WorkflowId;
-use ditto_runtime::stage::Deadline;
 use ditto_workflow::registry::Workflow;
 
 use crate::load::backlog::Backlog;

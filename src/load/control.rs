@@ -8,9 +8,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use ditto_chain::{Rpc, is_congested, round_trip};
+use ditto_daemon::stage::Deadline;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
-use ditto_runtime::stage::Deadline;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot, watch};
 

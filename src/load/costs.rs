@@ -8,9 +8,9 @@
 use std::time::Duration;
 
 use alloy::primitives::Address;
+use ditto_daemon::cache::Cache;
+use ditto_daemon::stage::Deadline;
 use ditto_protocol::task::WorkflowId;
-use ditto_runtime::cache::Cache;
-use ditto_runtime::stage::Deadline;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
 /// CPU time from which on a run is expensive: fifty times a normal run, and a tenth of the limit.

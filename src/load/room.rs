@@ -259,8 +259,8 @@ impl Room {
 
 #[cfg(test)]
 mod tests {
-    use ditto_core::telemetry::measured;
     use ditto_settlement::block_space::BlockUsage;
+    use ditto_telemetry::measured;
 
     use super::*;
 

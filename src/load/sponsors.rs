@@ -3,9 +3,9 @@
 //! A workflow therefore uses its paymaster's share of time and memory only after the paymaster has accepted it in a
 //! dry run. Until then, it uses its own account's share.
 
+use ditto_daemon::cache::Cache;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
-use ditto_runtime::cache::Cache;
 
 /// Most workflows that are remembered, in some 10 MB. A forgotten one needs another trial.
 const MAX_WORKFLOWS: usize = 262_144;

@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use alloy::primitives::Address;
 use ditto_chain::{Rpc, SetReader};
-use ditto_core::telemetry::Readiness;
 use ditto_executor::config::ExecutorConfig;
 use ditto_executor::service::Shared;
 use ditto_executor::turn::Turn as ExecutorTurn;
 use ditto_p2p::Network;
 use ditto_settlement::{SlasherClient, Watcher};
 use ditto_stake::rewards::RewardsReader;
+use ditto_telemetry::Readiness;
 use ditto_tx::Account;
 use ditto_workflow::slot::Chains;
 

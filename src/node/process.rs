@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use ditto_chain::ContractsConfig;
-use ditto_core::telemetry::status::Status;
-use ditto_core::telemetry::{Check, Metrics, Readiness, Serving, disk, reload, serve};
-use ditto_core::top::log_status;
 use ditto_protocol::clock::{Clock, SlotClock};
 use ditto_protocol::consent::SigningDomain;
+use ditto_service::top::log_status;
+use ditto_telemetry::status::Status;
+use ditto_telemetry::{Check, Metrics, Readiness, Serving, disk, reload, serve};
 use ditto_tx::Signer;
 use tokio_util::sync::CancellationToken;
 

@@ -1,7 +1,7 @@
 //! Opens an operator's stores in its `state_dir`.
 
+use ditto_daemon::store::StoreError;
 use ditto_protocol::clock::SlotClock;
-use ditto_runtime::store::StoreError;
 
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use ditto_announcement::ContractsError;
 use ditto_chain::{Head, Heads, SetReader, first_block};
-use ditto_core::doctor::network::Compared;
-use ditto_core::onchain_config::ContractsError;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::operators::OperatorSet;
+use ditto_service::doctor::network::Compared;
 use ditto_settlement::{contracts_check, edition_check};
 use tokio::sync::watch;
 

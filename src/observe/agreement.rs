@@ -8,9 +8,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Address;
-use ditto_core::telemetry::Check;
+use ditto_daemon::stage::Outcome;
 use ditto_protocol::clock::Slot;
-use ditto_runtime::stage::Outcome;
+use ditto_telemetry::Check;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
@@ -156,7 +156,7 @@ pub async fn watch(agreement: Arc<Agreement>, check: Check, stop: CancellationTo
 
 #[cfg(test)]
 mod tests {
-    use ditto_core::telemetry::measured;
+    use ditto_telemetry::measured;
 
     use super::*;
 

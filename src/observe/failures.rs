@@ -8,9 +8,9 @@ use std::fmt::Display;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use ditto_core::telemetry::Check;
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::task::WorkflowId;
+use ditto_telemetry::Check;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
@@ -177,7 +177,7 @@ impl Failures {
     /// The readiness that the checks would show in a slot.
     #[cfg(test)]
     pub(crate) fn line(&self, now: Slot) -> String {
-        let readiness = ditto_core::telemetry::Readiness::new();
+        let readiness = ditto_telemetry::Readiness::new();
         self.report(now, &readiness.check("triggers"), &readiness.check("trials"));
         readiness.line()
     }

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Address;
+use ditto_announcement::{NOTICED_KINDS, Noticed, UsedPowers, noticed, noticed_on_l1, report_with_state};
 use ditto_chain::{ContractsConfig, LATEST, Rpc};
-use ditto_core::onchain_config::{NOTICED_KINDS, Noticed, UsedPowers, noticed, noticed_on_l1, report_with_state};
 use ditto_workflow::governance::Pending;
 use metrics::{describe_gauge, gauge};
 use tokio_util::sync::CancellationToken;
@@ -114,7 +114,7 @@ impl Exporter {
 
 #[cfg(test)]
 mod tests {
-    use ditto_core::telemetry::measured;
+    use ditto_telemetry::measured;
 
     use super::*;
 

@@ -9,13 +9,13 @@ use std::time::Duration;
 use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::obls::OBLS::powerSourceCall;
 use ditto_chain::{Heads, RpcError};
-use ditto_core::telemetry::status::IncomeStatus;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_protocol::bls::PublicKey;
 use ditto_stake::ReadError;
 use ditto_stake::bindings::handler::InternalTaskHandler::rewardsCall;
 use ditto_stake::bindings::treasury::Rewards::{freeCall, lastCertifiedCall, settledOfCall};
 use ditto_stake::rewards::{Epochs, RewardsReader, RewardsState};
+use ditto_telemetry::status::IncomeStatus;
 use metrics::{Unit, describe_gauge, gauge};
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
@@ -198,8 +198,8 @@ fn total_earnings(standing: &RewardsState) -> u128 {
 
 #[cfg(test)]
 mod tests {
-    use ditto_core::telemetry::measured;
     use ditto_stake::rewards::Earned;
+    use ditto_telemetry::measured;
 
     use super::*;
 

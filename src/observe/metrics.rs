@@ -1,8 +1,7 @@
 //! Describes the operator's metrics, with units and help texts.
 
-use ditto_core::telemetry;
-use ditto_runtime::stage::{self, Handler};
-use ditto_runtime::store;
+use ditto_daemon::stage::{self, Handler};
+use ditto_daemon::store;
 use metrics::{Unit, counter, describe_counter, describe_gauge, describe_histogram};
 
 use crate::load::resource::Resource;
@@ -10,7 +9,7 @@ use crate::pipeline::simulate::Simulate;
 
 /// Describes all metrics that an operator exports: its own, its stages', its stores' and its process's.
 pub fn describe_all() {
-    telemetry::describe();
+    ditto_telemetry::describe();
     stage::describe();
     store::describe();
     // The standby runs the aggregator's pipeline, with its metrics.

@@ -5,10 +5,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ditto_daemon::stage::Outcome;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::committee::Eligibility;
 use ditto_protocol::proposal::BatchId;
-use ditto_runtime::stage::Outcome;
 use parking_lot::Mutex;
 
 use super::agreement::{DISAGREEMENTS, TAKEN, keys_to_compare};

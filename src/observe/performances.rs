@@ -75,7 +75,7 @@ impl Performances {
 
 #[cfg(test)]
 mod tests {
-    use ditto_testing::{controller, operator_set};
+    use ditto_fixtures::{controller, operator_set};
 
     use super::*;
 

@@ -5,12 +5,12 @@ use std::fmt;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
-use ditto_core::telemetry::status::Done;
-use ditto_core::telemetry::status::WorkflowsStatus;
-use ditto_core::telemetry::{Check, Readiness};
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::proposal::BatchId;
 use ditto_protocol::task::Occurrence;
+use ditto_telemetry::status::{Done, WorkflowsStatus};
+use ditto_telemetry::{Check, Readiness};
+use ditto_workflow::slot::begins;
 use parking_lot::Mutex;
 use serde::Serialize;
 use tokio_util::sync::CancellationToken;
@@ -21,7 +21,6 @@ use crate::observe::failures::Failures;
 use crate::observe::history::{Event, History};
 use crate::observe::participation::Participation;
 use crate::observe::performances::Performances;
-use ditto_workflow::slot::begins;
 
 /// Number of remembered slots: two minutes of two-second slots, enough to read after a problem.
 const RETAINED_SLOTS: usize = 64;
@@ -422,9 +421,10 @@ pub async fn log_slots(stats: Arc<SlotStats>, clock: SlotClock, stopping: Cancel
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use ditto_fixtures::ManualClock;
     use ditto_protocol::clock::SlotSchedule;
-    use ditto_testing::ManualClock;
+
+    use super::*;
 
     #[test]
     fn a_role_alone_is_no_work() {
@@ -446,7 +446,7 @@ mod tests {
 
     #[test_fork::test]
     fn a_full_chain_is_reported_with_its_backlog_and_is_no_overload() {
-        let waiting = || ditto_core::telemetry::measured("ditto_operator_waiting_for_room", &[]) as u64;
+        let waiting = || ditto_telemetry::measured("ditto_operator_waiting_for_room", &[]) as u64;
         let stats = SlotStats::default();
         assert_eq!(waiting(), 0);
         stats.due(7, 100);
@@ -483,7 +483,7 @@ mod tests {
 
     #[test_fork::test]
     fn the_alert_and_the_check_count_the_same_occurrences() {
-        let count = |name| ditto_core::telemetry::measured(name, &[]) as u64;
+        let count = |name| ditto_telemetry::measured(name, &[]) as u64;
         let counts = || [count("ditto_operator_put_off_total"), count("ditto_operator_due_total")];
         let (stats, before) = (SlotStats::default(), counts());
         let some = |count| (0..count).map(|workflow| Occurrence { workflow, slot: 7 });

@@ -45,16 +45,16 @@ use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, U256};
 use ditto_chain::{Heads, LATEST, Rpc};
-use ditto_core::telemetry::status::{BalanceStatus, ChainStatus, RoleStatus, SetStatus, Status, TurnStatus};
-use ditto_core::telemetry::{Readiness, StatusFn};
+use ditto_daemon::stage::Depths;
 use ditto_p2p::Network;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::election::performers;
 use ditto_protocol::operators::OperatorSet;
-use ditto_runtime::stage::Depths;
 use ditto_settlement::report::Report;
+use ditto_telemetry::status::{BalanceStatus, ChainStatus, RoleStatus, SetStatus, Status, TurnStatus};
+use ditto_telemetry::{Readiness, StatusFn};
 use parking_lot::Mutex;
 use serde_json::json;
 use tokio_util::sync::CancellationToken;
@@ -381,9 +381,9 @@ mod tests {
     #[tokio::test]
     #[test_fork::fork]
     async fn known_values_are_reported_and_unknown_ones_are_omitted() {
-        use ditto_core::telemetry::measured;
+        use ditto_fixtures::{PATIENCE, PATIENCE_MS};
         use ditto_protocol::clock::SystemClock;
-        use ditto_testing::{PATIENCE, PATIENCE_MS};
+        use ditto_telemetry::measured;
         let url = node("0x16345785d8a0000").await;
         let text = format!(
             r#"

@@ -10,6 +10,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_chain::{
     Batcher, ContractsConfig, Head, Rpc, RpcError, StoragePrice, is_throttled, round_trip, routine_read,
 };
+use ditto_daemon::cache::Cache;
 use ditto_evaluator::{Evaluation, Evaluator, Pricing, Ran, Run, Simulator};
 use ditto_protocol::Chain;
 use ditto_protocol::clock::Slot;
@@ -17,7 +18,6 @@ use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::Task;
 use ditto_protocol::terms::Terms;
-use ditto_runtime::cache::Cache;
 use ditto_workflow::curated::{self, Follow};
 use ditto_workflow::dry_run::{DryRuns, Metered, Trial};
 use ditto_workflow::policy::{Breach, Policy};

@@ -6,10 +6,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ditto_chain::SetReader;
+use ditto_daemon::stage::{Inbox, Outbox, Pipeline};
 use ditto_p2p::Event;
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::network::NetworkConfig;
-use ditto_runtime::stage::{Inbox, Outbox, Pipeline};
 use ditto_workflow::reads::{ReadCache, prefetch};
 use tokio::sync::mpsc;
 

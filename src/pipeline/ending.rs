@@ -3,11 +3,11 @@
 
 use std::sync::Arc;
 
+use ditto_daemon::stage::Outbox;
 pub(crate) use ditto_evaluator::NotDue;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_protocol::verdict::Reason;
-use ditto_runtime::stage::Outbox;
 use ditto_sandbox::Outcome;
 use ditto_workflow::registry::Workflow;
 

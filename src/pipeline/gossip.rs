@@ -3,11 +3,11 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
+use ditto_daemon::stage::{Deadline, Outbox, Refused};
 use ditto_p2p::admission::AcceptedSets;
 use ditto_p2p::{Acceptance, Event, MessageToken, PeerId, Topic, Transport};
 use ditto_protocol::proposal::BatchId;
 use ditto_protocol::wire::{self, Split};
-use ditto_runtime::stage::{Deadline, Outbox, Refused};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
@@ -162,17 +162,19 @@ pub async fn questions(mut requests: mpsc::Receiver<Split>, judge: Outbox<JudgeI
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use super::*;
+    use std::time::Duration;
+
     use alloy::primitives::{Address, B256};
-    use ditto_core::telemetry::measured;
+    use ditto_daemon::stage::{Pipeline, StageConfig};
+    use ditto_fixtures::ManualClock;
     use ditto_p2p::{NullTransport, Role};
     use ditto_protocol::bls::SecretKey;
     use ditto_protocol::clock::{SlotClock, SlotSchedule};
     use ditto_protocol::operators::{Member, OperatorSet};
     use ditto_protocol::verdict::VerdictVector;
-    use ditto_runtime::stage::{Pipeline, StageConfig};
-    use ditto_testing::ManualClock;
-    use std::time::Duration;
+    use ditto_telemetry::measured;
+
+    use super::*;
 
     #[test]
     fn a_member_that_lost_its_stake_is_still_accepted_under_the_previous_set() {

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use alloy::primitives::{B256, Bytes};
+use ditto_daemon::stage::Outbox;
 use ditto_evaluator::Run;
 use ditto_p2p::{MessageToken, PeerId};
 use ditto_protocol::CertificateCost;
@@ -13,7 +14,6 @@ use ditto_protocol::proposal::{BatchId, ProposedBatch};
 use ditto_protocol::task::{Occurrence, Task};
 use ditto_protocol::verdict::{Reason, VerdictVector};
 use ditto_protocol::wire::Split;
-use ditto_runtime::stage::Outbox;
 use ditto_workflow::registry::{Workflow, declared_calls};
 use tokio::sync::oneshot;
 

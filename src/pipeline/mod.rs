@@ -81,7 +81,7 @@ mod wiring;
 
 use std::time::Duration;
 
-use ditto_runtime::stage::{Pipeline, PoolError};
+use ditto_daemon::stage::{Pipeline, PoolError};
 
 use self::background::{FeedQueues, GossipQueues};
 pub use self::ending::Finish;

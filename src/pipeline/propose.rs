@@ -17,7 +17,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, U256};
-use ditto_core::telemetry::spans;
+use ditto_daemon::stage::{Actor, Deadline, Outbox, Outcome};
 use ditto_p2p::{PublishError, Topic, Transport};
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::consent::{Proposal, SigningDomain};
@@ -25,7 +25,7 @@ use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::{BatchId, ProposedBatch, hash_batches, hash_tasks};
 use ditto_protocol::task::{Occurrence, Task, TaskHashes};
 use ditto_protocol::wire;
-use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
+use ditto_telemetry::spans;
 use ditto_tx::Signer;
 use tokio::task::JoinHandle;
 use tracing::Instrument;

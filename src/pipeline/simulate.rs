@@ -6,9 +6,9 @@
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256};
+use ditto_daemon::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_evaluator::without_script;
 use ditto_protocol::network::NetworkConfig;
-use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_sandbox::Observed;
 
 use crate::load::budget::Budget;

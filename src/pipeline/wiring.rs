@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use alloy::primitives::B256;
 use ditto_chain::{Batcher, ContractsConfig, Heads, SetReader};
+use ditto_daemon::stage::Outbox;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_p2p::{Event, Transport};
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
-use ditto_runtime::stage::Outbox;
 use ditto_settlement::evidence;
 use ditto_settlement::submit::ContractDeadline;
 use ditto_tx::Signer;

@@ -7,8 +7,8 @@ use std::sync::atomic::Ordering;
 
 use alloy::primitives::{Address, U256};
 use ditto_chain::mirror::{FULL_GAS, Job, Query};
+use ditto_daemon::stage::Deadline;
 use ditto_protocol::proposal::Pin;
-use ditto_runtime::stage::Deadline;
 use ditto_workflow::watching::LIGHT_GAS;
 use futures::StreamExt;
 

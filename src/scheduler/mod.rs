@@ -28,18 +28,23 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
+use agenda::Agenda;
+pub(crate) use agenda::depends_only_on_reads;
 use ditto_chain::ContractsConfig;
-use ditto_core::telemetry::status::WorkflowsStatus;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::paymaster::Payer;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
+use ditto_telemetry::status::WorkflowsStatus;
 use ditto_workflow::registry::{Registry, Workflow};
 use ditto_workflow::slot::Chains;
 use futures::future::join_all;
 use parking_lot::{Mutex, MutexGuard};
+use refresh::{Mirrored, Refresh};
+use slot::{Now, Step, TargetChain, Timetable};
 use tokio::sync::mpsc;
+use watched::ReadCounts;
 
 use crate::config::WatchersConfig;
 use crate::due::{Changes, Occurrences, Origin, TriggerCheck, Unknown};
@@ -50,11 +55,6 @@ use crate::observe::slot_stats::SlotStats;
 use crate::slot_state::context::{SlotContext, close, least_prefund};
 use crate::slot_state::delay::OPEN_SLOTS;
 use crate::slot_state::hints::{Hint, Hints, Sleep};
-use agenda::Agenda;
-pub(crate) use agenda::depends_only_on_reads;
-use refresh::{Mirrored, Refresh};
-use slot::{Now, Step, TargetChain, Timetable};
-use watched::ReadCounts;
 
 /// Most sleepers whose nonces are read when a slot is opened, which waits for them.
 const EARLY_RECHECKS: usize = 16;

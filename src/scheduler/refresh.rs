@@ -2,8 +2,8 @@
 
 use alloy::eips::BlockNumHash;
 use ditto_chain::mirror::{ChangeSource, FULL_GAS, Job, Mirror, Ran, Step};
+use ditto_daemon::stage::Deadline;
 use ditto_protocol::proposal::Pin;
-use ditto_runtime::stage::Deadline;
 use ditto_workflow::watching::LIGHT_GAS;
 
 use super::answer::Answer;

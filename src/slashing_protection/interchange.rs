@@ -13,9 +13,9 @@ use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use alloy::primitives::B256;
+use ditto_daemon::store::{ReadableTable, Store, StoreError, StoreIdentity, redb};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
-use ditto_runtime::store::{ReadableTable, Store, StoreError, StoreIdentity, redb};
 use serde::{Deserialize, Serialize};
 
 use super::journal::{

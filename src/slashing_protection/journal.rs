@@ -17,16 +17,16 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use alloy::primitives::B256;
-use ditto_core::as_service;
+use ditto_daemon::owner;
+use ditto_daemon::store::{
+    Distrust, ReadableTable, Store, StoreError, StoreIdentity, TableDefinition, WriteTransaction, Writer, WriterConfig,
+    redb,
+};
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_protocol::verdict::{Verdict, VerdictVector};
-use ditto_runtime::owner;
-use ditto_runtime::store::{
-    Distrust, ReadableTable, Store, StoreError, StoreIdentity, TableDefinition, WriteTransaction, Writer, WriterConfig,
-    redb,
-};
+use ditto_service::as_service;
 use tokio_util::sync::CancellationToken;
 
 use crate::slashing_protection::first_slot::{ClockBehind, FirstSlot, PAUSE_SLOTS, max_first_slot};

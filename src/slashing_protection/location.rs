@@ -10,7 +10,7 @@ use std::io::{self, ErrorKind};
 use std::os::unix::fs::MetadataExt;
 use std::path::PathBuf;
 
-use ditto_runtime::store::StoreError;
+use ditto_daemon::store::StoreError;
 
 /// An open file, and the path at which a start looks for it.
 pub(super) struct Location {

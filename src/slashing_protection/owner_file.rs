@@ -6,8 +6,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use ditto_core::keystore;
-use ditto_runtime::store::{StoreError, StoreIdentity};
+use ditto_daemon::store::{StoreError, StoreIdentity};
+use ditto_keys::keystore;
 
 /// The file's path. It holds the consensus key, a line break and the network.
 fn file(journal: &Path) -> PathBuf {

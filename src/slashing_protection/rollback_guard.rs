@@ -18,10 +18,10 @@
 use std::time::Duration;
 
 use ditto_chain::Heads;
-use ditto_core::doctor::ports::SIGNS_SOON;
-use ditto_core::telemetry::Check;
+use ditto_daemon::{Condition, Wait};
 use ditto_protocol::clock::{Slot, SlotClock};
-use ditto_runtime::{Condition, Wait};
+use ditto_service::doctor::ports::SIGNS_SOON;
+use ditto_telemetry::Check;
 use tokio_util::sync::CancellationToken;
 
 use crate::slashing_protection::Journal;
@@ -82,8 +82,7 @@ fn pause_reason(journal: &Journal, now: Slot) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::slashing_protection::first_slot::ClockBehind;
-    use crate::slashing_protection::first_slot::{FirstSlot, MAX_CLOCK_GAP, PAUSE_SLOTS};
+    use crate::slashing_protection::first_slot::{ClockBehind, FirstSlot, MAX_CLOCK_GAP, PAUSE_SLOTS};
 
     #[test]
     fn a_clock_that_was_ahead_is_compensated_and_a_correct_one_changes_nothing() {

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes, U256};
 use ditto_chain::Head;
+use ditto_daemon::stage::Deadline;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::committee::{Electorate, Eligibility};
 use ditto_protocol::operators::OperatorSet;
@@ -14,7 +15,6 @@ use ditto_protocol::proposal::Pin;
 use ditto_protocol::proposed_pins;
 use ditto_protocol::task::{Occurrence, Task, WorkflowId};
 use ditto_protocol::terms::Terms;
-use ditto_runtime::stage::Deadline;
 use ditto_workflow::reads::SlotReads;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::slot::seed;

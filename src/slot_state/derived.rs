@@ -10,10 +10,10 @@ use std::sync::{Arc, OnceLock};
 
 use alloy::eips::BlockNumHash;
 use ditto_chain::Rpc;
+use ditto_daemon::cache::Cache;
+use ditto_daemon::stage::Deadline;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, WorkflowId};
-use ditto_runtime::cache::Cache;
-use ditto_runtime::stage::Deadline;
 use parking_lot::Mutex;
 
 use crate::slot_state::in_flight::{InFlight, REPLACEABLE_SLOTS};

@@ -19,11 +19,11 @@ use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::ops::Range;
 use std::path::Path;
 
-use ditto_protocol::clock::Slot;
-use ditto_protocol::task::{Occurrence, Task, WorkflowId};
-use ditto_runtime::store::{
+use ditto_daemon::store::{
     ReadableTable, Store, StoreError, StoreIdentity, TableDefinition, Writer, WriterConfig, redb,
 };
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::{Occurrence, Task, WorkflowId};
 use parking_lot::Mutex;
 
 use super::delay::OPEN_SLOTS;
@@ -326,7 +326,7 @@ fn newer(recorded: Slot, new: Slot) -> Slot {
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use ditto_testing::stores::assert_reads_released;
+    use ditto_fixtures::stores::assert_reads_released;
 
     use super::*;
 

@@ -10,9 +10,9 @@ use std::time::Duration;
 
 use alloy::primitives::{Address, U256};
 use ditto_chain::CallSequence::Step;
+use ditto_daemon::stage::Deadline;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Task, WorkflowId};
-use ditto_runtime::stage::Deadline;
 use parking_lot::Mutex;
 
 use crate::slot_state::hints::Hints;
@@ -226,7 +226,7 @@ mod tests {
     }
 
     fn task(workflow: u64) -> Task {
-        let mut task = ditto_testing::task(workflow, 10);
+        let mut task = ditto_fixtures::task(workflow, 10);
         task.terms.valid_until = 156;
         task
     }

@@ -8,8 +8,8 @@ use async_nats::connection::State;
 use async_nats::{
     Client, ConnectError, ConnectErrorKind, ConnectOptions, PublishError, SubscribeError, Subscriber, rustls,
 };
-use ditto_core::exposed::shown;
-use ditto_core::keystore::SecretError;
+use ditto_host::exposed::shown;
+use ditto_keys::keystore::SecretError;
 use serde::Serialize;
 use tokio::sync::watch;
 

@@ -4,8 +4,8 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use ditto_core::telemetry::Check;
 use ditto_protocol::task::WorkflowId;
+use ditto_telemetry::Check;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use parking_lot::Mutex;

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ditto_chain::{Batcher, Head, RpcError};
+use ditto_daemon::stage::Deadline;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::{Occurrence, WorkflowId};
-use ditto_runtime::stage::Deadline;
 use ditto_sandbox::{Job, Observed, Outcome, Report, Sandbox};
 use ditto_workflow::reads::{ReadCache, Reader};
 use ditto_workflow::registry::{Code, Registry, Workflow, declared_calls};

@@ -95,7 +95,7 @@ async fn the_guide_works_word_for_word() {
     let guide = Guide {
         network: ["--node-url".into(), url, "--contract-addr".into(), dep],
         directory: tempfile::tempdir().unwrap(),
-        listens: format!("127.0.0.1:{}", ditto_runtime::ports::free_port().unwrap()),
+        listens: format!("127.0.0.1:{}", ditto_daemon::ports::free_port().unwrap()),
     };
     let active = async || stand.view(isActiveExecutorCall { delegatedSigner: signer.address() }).await;
 

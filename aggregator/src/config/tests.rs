@@ -1,8 +1,10 @@
 #![allow(clippy::unwrap_used)]
-use super::*;
-use ditto_core::keystore::{self, Cost, Password};
-use ditto_runtime::stage::StageConfig;
 use std::os::unix::fs::PermissionsExt;
+
+use ditto_daemon::stage::StageConfig;
+use ditto_keys::keystore::{self, Cost, Password};
+
+use super::*;
 
 pub(crate) const EXAMPLE: &str = include_str!("../../aggregator.example.toml");
 
@@ -31,7 +33,7 @@ fn a_log_filter_for_the_aggregator_shows_its_pipeline() {
         with_pipeline("ditto_aggregator::submit=trace"),
         "ditto_settlement::submit=trace,ditto_aggregator::submit=trace"
     );
-    assert_eq!(with_pipeline("info,ditto_core=debug"), "info,ditto_core=debug");
+    assert_eq!(with_pipeline("info,ditto_telemetry=debug"), "info,ditto_telemetry=debug");
 }
 
 #[test]

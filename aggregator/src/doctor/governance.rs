@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::{Head, Rpc, SetError, SetReader};
-use ditto_core::doctor::Findings;
+use ditto_service::doctor::Findings;
 
 use crate::config::AggregatorConfig;
 

@@ -4,10 +4,11 @@
 mod governance;
 mod submitter;
 
-use ditto_core::config::{ConfigError, Loaded};
-use ditto_core::doctor::{Finding, Findings, Listener, chain, clock, config, disk, network, pace, resolver, storage};
-use ditto_runtime::store::StoreError;
-
+use ditto_config::{ConfigError, Loaded};
+use ditto_daemon::store::StoreError;
+use ditto_service::doctor::{
+    Finding, Findings, Listener, chain, clock, config, disk, network, pace, resolver, storage,
+};
 use ditto_settlement::ledger::{self, LedgerError};
 use ditto_settlement::{Role, contracts_check, edition_check, examine_latency, fee_check};
 

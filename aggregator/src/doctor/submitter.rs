@@ -2,8 +2,8 @@
 
 use alloy::primitives::{Address, Bytes, U256};
 use ditto_chain::{EthCall, Head, Request, Rpc, RpcError, StateOverrides, at};
-use ditto_core::doctor::Findings;
-use ditto_core::exact_ether;
+use ditto_service::doctor::Findings;
+use ditto_service::exact_ether;
 use ditto_settlement::signer_check;
 
 use crate::config::AggregatorConfig;

@@ -3,11 +3,11 @@
 use std::assert_matches;
 
 use ditto_aggregator::node::{self, StartError};
+use ditto_announcement::ContractsError;
 use ditto_chain::Clients;
-use ditto_core::onchain_config::ContractsError;
-use ditto_core::telemetry::Metrics;
+use ditto_fixtures::PATIENCE;
 use ditto_protocol::edition::{EDITION, EditionStarts, OutsideEdition};
-use ditto_testing::PATIENCE;
+use ditto_telemetry::Metrics;
 use serde_json::json;
 use tokio_util::sync::CancellationToken;
 

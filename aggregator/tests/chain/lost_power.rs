@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use alloy::primitives::U256;
-use ditto_core::telemetry::measured;
 use ditto_p2p::Topic;
 use ditto_protocol::wire::encode_batch;
+use ditto_telemetry::measured;
 use serde_json::json;
 use tokio_util::sync::CancellationToken;
 

@@ -75,7 +75,7 @@ fn the_effective_config_shows_its_sources_and_no_secret() {
     assert!(output_text(&wrong).contains("did you mean `confirmations`"), "{}", output_text(&wrong));
     for (value, named) in [
         ("chains.8453.rpc=[\"ftp://127.0.0.1\"]", "chains.8453.rpc"),
-        ("telemetry.log.filter=ditto_core=shouting", "`telemetry.log.filter`"),
+        ("telemetry.log.filter=ditto_telemetry=shouting", "`telemetry.log.filter`"),
     ] {
         let refused = run(&["config", "check", "--config", &config, "--set", value]);
         assert!(

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ditto_chain::{Host, RpcUrl, connect_with};
-use ditto_system::host_task;
+use ditto_host::host_task;
 use futures::future::BoxFuture;
 use serde_json::json;
 

@@ -15,7 +15,7 @@ mod command;
 mod session;
 
 use ditto_author::{Channel, answer};
-use ditto_system::finish_task;
+use ditto_host::finish_task;
 
 /// Serves a request of the package's actions.
 #[unsafe(no_mangle)]

@@ -2,8 +2,6 @@
 
 #![allow(clippy::unwrap_used)]
 
-use crate::chain::inspect::WorkflowStatus;
-use crate::trial::assessment::{Facts, Report};
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, U256, Uint};
@@ -19,9 +17,11 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::chain::block::{Block, Rules};
+use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
-use crate::chain::published::Found;
+use crate::chain::published::Registered;
 use crate::model::manifest::Manifest;
+use crate::status::{Facts, Report};
 
 pub(crate) const GLAMSTERDAM: StoragePrice = StoragePrice(110_020);
 
@@ -61,7 +61,7 @@ pub(crate) fn load(text: &str) -> Result<Manifest, String> {
 }
 
 /// A workflow that is due in every slot, at most twice, with an open session.
-pub(crate) fn twice() -> Found {
+pub(crate) fn twice() -> Registered {
     let trigger = |kind, data: Vec<u8>| WorkflowRegistry::Trigger { kind, data: data.into() };
     let triggers =
         vec![trigger(KIND_INTERVAL, (1_u64, 0_u64).abi_encode()), trigger(KIND_LIMIT, (2_u64, 0_u64).abi_encode())];
@@ -82,7 +82,7 @@ pub(crate) fn twice() -> Found {
         policyHash: B256::ZERO,
     };
     let (deposit, balance) = (U256::ZERO, U256::ZERO);
-    Found {
+    Registered {
         id: 5,
         workflow,
         cancelled: false,
@@ -179,7 +179,7 @@ pub(crate) fn revert(data: &[u8]) -> Value {
 }
 
 /// The report of a workflow that has never executed.
-pub(crate) fn report(found: Found, facts: Facts) -> Report {
+pub(crate) fn report(found: Registered, facts: Facts) -> Report {
     let network = network(endpoint(|_, _| Ok(Value::Null)));
     Report::decide(WorkflowStatus::new(&network, found), facts)
 }

@@ -1,10 +1,10 @@
 //! Tools for workflow authors: commands, document import, and a web page. No pipeline stage uses them.
 //!
-//! Each layer imports only those before it: `system`, `model`, `chain`, `trial`, `send`, `package`, `anvil`, and then `commands`
-//! and `author_api`. Only `commands` prints.
+//! Each layer imports only those before it: `system`, `model`, `chain`, `lint`, `dry_run`, `status`, `vaults`, `send`, `npm`, `anvil`, and then
+//! `commands` and `author_api`. Only `commands` prints.
 //!
 //! The crate also compiles to WebAssembly for the npm package, without the modules that need a listening socket or the sandbox.
-//! Dapps call only `package`, and the linker removes the rest from their module.
+//! Dapps call only `npm`, and the linker removes the rest from their module.
 
 #![cfg_attr(not(any(test, target_family = "wasm")), warn(unused_crate_dependencies))]
 #![warn(unreachable_pub)]
@@ -18,13 +18,16 @@ mod anvil;
 pub mod author_api;
 mod chain;
 mod commands;
+mod dry_run;
 #[cfg(test)]
 mod fixtures;
+mod lint;
 mod model;
-mod package;
+mod npm;
 mod send;
+mod status;
 mod system;
-mod trial;
+mod vaults;
 
 pub use chain::account::NewAccount;
 pub use commands::AuthorCommand;
@@ -32,8 +35,8 @@ pub use commands::export::simulate;
 #[cfg(target_family = "wasm")]
 pub use commands::npm::main as npm_command;
 pub use model::manifest::Manifest;
-pub use package::answer;
-pub use package::channel::Channel;
+pub use npm::answer;
+pub use npm::channel::Channel;
 
 /// Converts Ditto workflow documents.
 pub mod document {

@@ -17,18 +17,18 @@ use serde_json::json;
 use tokio::sync::mpsc;
 
 use self::searches::Searches;
-use super::log_reader::Reader;
-use super::priority_queues::{self, Waiting};
-use super::request::is_out_of_gas;
-use super::storage_price::{StoragePrice, measured_price, price_probe};
-use super::{Anchor, Answer, CALL_GAS, DRY_RUN_ORIGIN, Request, Rpc, RpcError};
+use crate::logs::log_reader::Reader;
+use crate::rpc::priority_queues::{self, Waiting};
+use crate::storage_price::{StoragePrice, measured_price, price_probe};
+use crate::wire::request::is_out_of_gas;
+use crate::{Anchor, Answer, CALL_GAS, DRY_RUN_ORIGIN, Request, Rpc, RpcError};
 
 /// A chain's batcher. Cheap to clone; it ends when its last clone is dropped.
 #[derive(Clone, Debug)]
 pub struct Batcher {
     rpc: Arc<Rpc>,
     queue: mpsc::Sender<Waiting>,
-    pub(super) searches: Searches,
+    pub(crate) searches: Searches,
 }
 
 impl Batcher {
@@ -62,7 +62,7 @@ impl Batcher {
     }
 
     /// Reads logs in this batcher's batches.
-    pub(super) fn reader(&self, anchor: BlockNumHash) -> Reader<'_> {
+    pub(crate) fn reader(&self, anchor: BlockNumHash) -> Reader<'_> {
         Reader::batched(&self.rpc, &self.queue, anchor)
     }
 
@@ -111,7 +111,7 @@ impl Batcher {
     /// Whether a call from one address to another runs out of this much gas at the node. `false` if the node does not answer.
     pub async fn lacks_gas(&self, from_to: (Address, Address), data: &Bytes, block: B256, gas: u64) -> bool {
         let (from, to) = from_to;
-        let call = json!([{ "from": from, "to": to, "data": data, "gas": U64::from(gas) }, super::at(block)]);
+        let call = json!([{ "from": from, "to": to, "data": data, "gas": U64::from(gas) }, crate::at(block)]);
         let answer = self.ask_node(Request::new("eth_call", &call).anchored(Anchor::Hash(block)).verbatim()).await;
         answer.is_err_and(|error| is_out_of_gas(&error.to_string()))
     }
@@ -173,7 +173,7 @@ pub async fn in_shared_requests<F: Future>(node: &Batcher, future: F) -> F::Outp
 fn request(to: Address, data: &[u8], block: B256, codes: &[(Address, &Bytes)], gas: u64) -> Request {
     let from = if codes.is_empty() { Address::ZERO } else { DRY_RUN_ORIGIN };
     let call = json!({ "from": from, "to": to, "data": alloy::hex::encode_prefixed(data), "gas": U64::from(gas) });
-    let mut params = vec![call, json!(super::at(block))];
+    let mut params = vec![call, json!(crate::at(block))];
     if !codes.is_empty() {
         params.push(codes.iter().map(|(address, code)| (address.to_string(), json!({ "code": code }))).collect());
     }

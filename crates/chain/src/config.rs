@@ -6,7 +6,7 @@ use ditto_protocol::contracts::{ContractsConfig, TargetChain};
 use serde::{Deserialize, Serialize};
 
 pub use self::evm::{CallsAt, EvmConfig};
-use super::RpcUrl;
+use crate::RpcUrl;
 
 /// A chain's table in the configuration, `[chains.<EIP-155 id>]`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
@@ -14,7 +14,7 @@ use super::RpcUrl;
 pub struct ChainConfig {
     /// JSON-RPC endpoints (http or https), in order of preference; when one fails, the next is used. With several
     /// endpoints, the pin is the block that most of them have; on a tie, the block of the first in this list.
-    #[serde(deserialize_with = "super::url::list")]
+    #[serde(deserialize_with = "crate::wire::url::list")]
     #[schemars(extend("type" = ["array", "string"]))]
     pub rpc: Vec<RpcUrl>,
     /// A slot's reference block (its pin) is the last block that is at least this many seconds older than the slot's
@@ -51,7 +51,7 @@ pub struct ChainConfig {
 }
 
 fn websockets<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<Vec<RpcUrl>>, D::Error> {
-    let urls = super::url::optional_list(deserializer)?;
+    let urls = crate::wire::url::optional_list(deserializer)?;
     match urls
         .iter()
         .flatten()

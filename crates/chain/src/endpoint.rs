@@ -1,8 +1,12 @@
 //! One endpoint: sends it requests within its limits, and records how it performs.
 
+pub(crate) mod block_proof;
+pub(crate) mod chain_id_check;
 mod fault;
+pub(crate) mod health;
 mod kept_logs;
 mod merging;
+pub(crate) mod meters;
 mod pace;
 mod pacer;
 mod proving;
@@ -21,26 +25,27 @@ use alloy::transports::http::reqwest::{self, StatusCode, header};
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Semaphore;
 
-pub(super) use self::fault::Fault;
+pub(crate) use self::fault::Fault;
 use self::kept_logs::KeptLogs;
-pub(super) use self::kept_logs::excluded;
+pub(crate) use self::kept_logs::excluded;
 use self::merging::Queue;
 use self::pacer::Pacer;
 use self::quoting::{quote, without_credentials};
 use self::round_trips::RoundTrips;
-pub(super) use self::selection::{batches, next};
-use super::block_proof::BlockProofs;
-use super::chain_id_check::{CHAIN_ID_TTL, ChainIdCheck};
-use super::health::{Aside, Health, PauseReason};
-use super::jsonrpc::{self, Refusal, Reply};
-use super::meters::Meters;
-use super::mock_transport::MockTransport;
-use super::node_error::Kind;
-use super::obstacle::Obstacle;
-use super::page_size::Learned;
-use super::refused::InParts;
-use super::slow::Slow;
-use super::{Anchor, Request, RpcConfigError, RpcLimits, RpcUrl, at, http};
+pub(crate) use self::selection::{batches, next};
+use crate::endpoint::block_proof::BlockProofs;
+use crate::endpoint::chain_id_check::{CHAIN_ID_TTL, ChainIdCheck};
+use crate::endpoint::health::{Aside, Health, PauseReason};
+use crate::endpoint::meters::Meters;
+use crate::wire::http;
+use crate::wire::jsonrpc::{self, Refusal, Reply};
+use crate::wire::mock_transport::MockTransport;
+use crate::wire::node_error::Kind;
+use crate::wire::obstacle::Obstacle;
+use crate::wire::page_size::Learned;
+use crate::wire::refused::InParts;
+use crate::wire::slow::Slow;
+use crate::{Anchor, Request, RpcConfigError, RpcLimits, RpcUrl, at};
 
 /// After this time, a request in the batch may be slow by itself. It is many times what an honest endpoint takes,
 /// and a quarter of a short slot.
@@ -56,14 +61,14 @@ const MERGING_FROM: Duration = Duration::from_millis(25);
 const PROBE_ADDRESS: Address = Address::repeat_byte(0xff);
 
 /// Follows the error of an endpoint that is on another chain while others work.
-pub(super) const LEFT_OUT: &str = "Until then it is left out: nothing is read from it or sent to it";
+pub(crate) const LEFT_OUT: &str = "Until then it is left out: nothing is read from it or sent to it";
 
 /// If a connection is closed on fewer requests than this, the batch size is not the reason.
 const MIN_OVERSIZED_BATCH: usize = 50;
 
 /// How a batch is sent.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Sending {
+pub(crate) struct Sending {
     /// It is cancelled when newer requests are answered first.
     pub yields: bool,
     /// It waits at a rate limit, instead of leaving the requests to another endpoint.
@@ -71,12 +76,12 @@ pub(super) struct Sending {
 }
 
 impl Sending {
-    pub(super) const PATIENT: Self = Self { yields: false, waits: true };
+    pub(crate) const PATIENT: Self = Self { yields: false, waits: true };
 }
 
 /// The settings that all endpoints of a chain share.
 #[derive(Clone, Copy)]
-pub(super) struct EndpointSettings<'a> {
+pub(crate) struct EndpointSettings<'a> {
     pub chain: u64,
     pub timeout: Duration,
     pub limits: &'a RpcLimits,
@@ -93,11 +98,11 @@ enum Transport {
     Mock(Arc<dyn MockTransport>),
 }
 
-pub(super) struct Endpoint {
+pub(crate) struct Endpoint {
     chain: u64,
     /// Host and port, for display. The URL may contain credentials.
-    pub(super) name: String,
-    pub(super) url: reqwest::Url,
+    pub(crate) name: String,
+    pub(crate) url: reqwest::Url,
     transport: Transport,
     block_proofs: Arc<BlockProofs>,
     limits: RpcLimits,
@@ -108,17 +113,17 @@ pub(super) struct Endpoint {
     queue: Queue,
     round_trips: RoundTrips,
     pacer: Arc<Pacer>,
-    pub(super) page_size: Learned,
-    pub(super) kept_logs: Mutex<KeptLogs>,
+    pub(crate) page_size: Learned,
+    pub(crate) kept_logs: Mutex<KeptLogs>,
     health: Mutex<Health>,
     /// The last fault since the endpoint last answered.
     trouble: Mutex<Option<(String, Option<Obstacle>)>>,
     /// Most requests in a batch: the configured number, or less if the endpoint refused that.
     batch_limit: AtomicUsize,
-    pub(super) slow: Slow,
+    pub(crate) slow: Slow,
     /// The endpoint returned state that contradicts the block's header, so it is no longer used for state.
     false_state: AtomicBool,
-    pub(super) chain_id_check: ChainIdCheck,
+    pub(crate) chain_id_check: ChainIdCheck,
     ids: AtomicU64,
     meters: Meters,
 }
@@ -139,7 +144,7 @@ impl std::fmt::Debug for Endpoint {
 
 impl Endpoint {
     /// A chain's endpoints, in the order of their URLs.
-    pub(super) fn all(urls: &[RpcUrl], settings: EndpointSettings<'_>) -> Result<Arc<[Self]>, RpcConfigError> {
+    pub(crate) fn all(urls: &[RpcUrl], settings: EndpointSettings<'_>) -> Result<Arc<[Self]>, RpcConfigError> {
         if urls.is_empty() {
             return Err(RpcConfigError::NoEndpoint { chain: settings.chain });
         }
@@ -205,27 +210,27 @@ impl Endpoint {
         })
     }
 
-    pub(super) fn health(&self) -> MutexGuard<'_, Health> {
+    pub(crate) fn health(&self) -> MutexGuard<'_, Health> {
         self.health.lock()
     }
 
     /// Why the endpoint does not answer, with its name; `None` while it does.
-    pub(super) fn trouble(&self) -> Option<String> {
+    pub(crate) fn trouble(&self) -> Option<String> {
         let trouble = self.trouble.lock();
         trouble.as_ref().map(|(trouble, _)| format!("{}: {trouble}", self.name))
     }
 
     /// The cause of the last fault, if it is a known one.
-    pub(super) fn obstacle(&self) -> Option<Obstacle> {
+    pub(crate) fn obstacle(&self) -> Option<Obstacle> {
         self.trouble.lock().as_ref()?.1
     }
 
-    pub(super) fn has_false_state(&self) -> bool {
+    pub(crate) fn has_false_state(&self) -> bool {
         self.false_state.load(Ordering::Relaxed)
     }
 
     /// Records that the endpoint returned false state. Returns whether that is the first time.
-    pub(super) fn mark_false_state(&self) -> bool {
+    pub(crate) fn mark_false_state(&self) -> bool {
         self.meters.false_state.increment(1);
         !self.false_state.swap(true, Ordering::Relaxed)
     }
@@ -235,13 +240,13 @@ impl Endpoint {
     }
 
     /// Most requests in a batch.
-    pub(super) fn batch_limit(&self) -> usize {
+    pub(crate) fn batch_limit(&self) -> usize {
         self.batch_limit.load(Ordering::Relaxed)
     }
 
     /// How many of these requests fit one batch: two more are needed to check the block if there are requests by
     /// number.
-    pub(super) fn capacity(&self, requests: &[&Request]) -> usize {
+    pub(crate) fn capacity(&self, requests: &[&Request]) -> usize {
         self.batch_limit().saturating_sub(guards(requests)).max(1)
     }
 
@@ -260,7 +265,7 @@ impl Endpoint {
 
     /// Sends requests as soon as the limits allow, and records how the endpoint performs. The replies are in the
     /// order of the requests.
-    pub(super) async fn send(&self, requests: &[&Request], sending: Sending) -> Result<Vec<Reply>, Fault> {
+    pub(crate) async fn send(&self, requests: &[&Request], sending: Sending) -> Result<Vec<Reply>, Fault> {
         if requests.iter().all(|request| request.anchor == Anchor::None) {
             return self.send_batch(requests, sending).await;
         }
@@ -286,7 +291,7 @@ impl Endpoint {
     }
 
     /// The time that its quickest recent answer took.
-    pub(super) fn round_trip(&self) -> Duration {
+    pub(crate) fn round_trip(&self) -> Duration {
         self.round_trips.shortest()
     }
 
@@ -386,7 +391,7 @@ impl Endpoint {
     }
 
     /// Records a fault.
-    pub(super) fn fault(&self, fault: &Fault) {
+    pub(crate) fn fault(&self, fault: &Fault) {
         if let Some(counter) = self.meters.failures.get(fault.kind()) {
             counter.increment(1);
         }
@@ -416,7 +421,7 @@ impl Endpoint {
     }
 
     /// Stops using the endpoint for this block.
-    pub(super) fn set_aside(&self, block: B256, why: Aside) {
+    pub(crate) fn set_aside(&self, block: B256, why: Aside) {
         let is_new = self.health().set_aside(block, why, Instant::now());
         if !is_new {
             return;
@@ -431,7 +436,7 @@ impl Endpoint {
     }
 
     /// The id of the endpoint's chain.
-    pub(super) async fn chain_id(&self) -> Result<u64, Fault> {
+    pub(crate) async fn chain_id(&self) -> Result<u64, Fault> {
         let request = Request::chain_id();
         match self.exchange(&[&request]).await?.pop() {
             Some(Reply::Result(id)) => serde_json::from_str::<U64>(id.get())
@@ -442,7 +447,7 @@ impl Endpoint {
     }
 
     /// Checks the endpoint's chain id; the endpoint is excluded while the id is wrong. Fails if it reports none.
-    pub(super) async fn verify_chain_id(&self) -> Result<(), Fault> {
+    pub(crate) async fn verify_chain_id(&self) -> Result<(), Fault> {
         let was_on_wrong_chain = self.chain_id_check.wrong_chain().is_some();
         let found = self.chain_id().await.inspect_err(|fault| {
             if matches!(fault, Fault::Unreachable(..) | Fault::Status { .. }) {
@@ -459,7 +464,7 @@ impl Endpoint {
     }
 
     /// The error of an endpoint that is on another chain.
-    pub(super) fn wrong_chain_error(&self) -> Option<RpcConfigError> {
+    pub(crate) fn wrong_chain_error(&self) -> Option<RpcConfigError> {
         let found = self.chain_id_check.wrong_chain()?;
         Some(RpcConfigError::WrongChain { expected: self.chain, endpoint: self.name.clone(), found })
     }
@@ -575,7 +580,7 @@ impl Endpoint {
 }
 
 /// Number of requests that are added to these to check that the endpoint has their block.
-pub(super) fn guards(requests: &[&Request]) -> usize {
+pub(crate) fn guards(requests: &[&Request]) -> usize {
     if requests.iter().any(|request| matches!(request.anchor, Anchor::Chain(_))) { 2 } else { 0 }
 }
 

@@ -1,7 +1,7 @@
 //! The decoder of endpoints' answers, callable without a connection, for the fuzz targets. Not part of the public
 //! interface.
 
-use crate::jsonrpc::{self, Reply};
+use crate::wire::jsonrpc::{self, Reply};
 
 /// The results of this many requests, whose ids begin at 0, as JSON. A request without a result is `None`; the
 /// whole is `None` when the body answers none of them.

@@ -11,128 +11,74 @@
 // WebAssembly leaves out the callers of many items. The native build reports those that nothing uses.
 #![cfg_attr(target_family = "wasm", allow(unused))]
 
-mod answers;
-mod ask;
-pub mod bindings;
-mod block_space;
-mod block_time;
+mod blocks;
 mod config;
-mod crowding;
-mod deployment;
-mod eth_call;
-mod head;
-mod hosted;
-mod intent;
-mod jsonrpc;
-mod known_code;
-mod log_probe;
+mod contracts;
 mod log_search;
 mod logs;
-mod methods;
-mod node_error;
-mod old_state;
-mod outcomes;
-mod page_size;
-mod pager;
-mod refusals;
-mod refused;
-mod request;
-mod spent_words;
+mod rpc;
 pub mod storage_price;
-mod submission;
-mod url;
+mod wire;
 
-pub use ditto_protocol::contracts::ContractsConfig;
-
-pub use answers::{Header, Receipt, Simulated, Transaction};
-pub use block_space::{BlockSpace, BlockUsage};
-pub use block_time::{block_at, last_at};
+pub use blocks::block_space::{BlockSpace, BlockUsage};
+pub use blocks::block_time::{block_at, last_at};
+pub use blocks::crowding::{CROWDED_PERCENT, is_crowded};
+pub use blocks::head::Head;
 pub use config::{CallsAt, ChainConfig, EvmConfig, RpcConfigError, RpcLimits};
-pub use crowding::{CROWDED_PERCENT, is_crowded};
-pub use deployment::first_block;
-pub use eth_call::{BlockOverrides, EthCall, Simulation, StateOverrides};
-pub use head::Head;
-pub use hosted::{Host, hosted};
-pub use intent::Intent;
-pub use known_code::released;
-pub use log_probe::omits_logs;
-pub use logs::{LogEntry, LogFilter};
-pub use methods::{LATEST, at};
-pub use old_state::call_at;
-pub use outcomes::{OperationFailure, OperationOutcome, OutcomeDecoder, Rejection};
-pub use pager::{Page, Pager, page_blocks};
-pub use refusals::{refusal_in_words, refusal_of_module};
-pub use request::{Anchor, Answer, CALL_GAS, DRY_RUN_ORIGIN, Request, RpcError};
-pub use spent_words::{MAX_SPENT_WORDS, complete_spent_words, spent_words_call};
+pub use contracts::bindings;
+pub use contracts::deployment::first_block;
+pub use contracts::intent::Intent;
+pub use contracts::known_code::released;
+pub use contracts::outcomes::{OperationFailure, OperationOutcome, OutcomeDecoder, Rejection};
+pub use contracts::refusals::{refusal_in_words, refusal_of_module};
+pub use contracts::spent_words::{MAX_SPENT_WORDS, complete_spent_words, spent_words_call};
+pub use contracts::submission::{decode_submission, is_submission};
+pub use ditto_protocol::contracts::ContractsConfig;
+pub use logs::log_probe::omits_logs;
+pub use logs::old_state::call_at;
+pub use logs::pager::{Page, Pager, page_blocks};
+pub use rpc::hosted::{Host, hosted};
 pub use storage_price::StoragePrice;
-pub use submission::{decode_submission, is_submission};
-pub use url::{RpcUrl, list as urls, optional_list as optional_urls};
+pub use wire::answers::{Header, Receipt, Simulated, Transaction};
+pub use wire::eth_call::{BlockOverrides, EthCall, Simulation, StateOverrides};
+pub use wire::log_filter::{LogEntry, LogFilter};
+pub use wire::methods::{LATEST, at};
+pub use wire::request::{Anchor, Answer, CALL_GAS, DRY_RUN_ORIGIN, Request, RpcError};
+pub use wire::url::{RpcUrl, list as urls, optional_list as optional_urls};
 
 cfg_select! {
     target_family = "wasm" => {
-        mod wasm_rpc;
-
-        pub use wasm_rpc::{Batcher, Rpc, connect_with};
+        pub use rpc::wasm_rpc::{Batcher, Rpc, connect_with};
     }
     _ => {
-        mod arrivals;
         mod batcher;
-        mod behind;
-        mod block_proof;
-        mod cadence;
-        mod call_sequence;
-        mod chain_id_check;
-        mod clients;
         mod endpoint;
-        mod endpoint_watch;
-        mod endpoints;
         mod evm;
         pub mod fuzz_api;
-        mod gathering;
-        mod headers;
-        mod heads;
-        mod health;
-        pub mod http;
-        mod log_reader;
-        mod meters;
         mod metrics;
-        mod mock_transport;
-        mod obstacle;
-        mod outage;
-        mod priority_queues;
-        mod pruning;
-        mod reading;
-        mod registration;
-        mod routine;
-        mod rpc;
-        mod rules;
-        mod sets;
-        mod slow;
-        mod stall;
-        mod state_calls;
-        mod subscription;
 
         pub use ditto_protocol::operators::Settling;
 
+        pub use wire::http;
         pub use batcher::{Batcher, in_shared_requests};
-        pub use call_sequence::{CallSequence, StepResult};
-        pub use clients::Clients;
+        pub use contracts::call_sequence::{CallSequence, StepResult};
+        pub use rpc::clients::Clients;
         pub use evm::{OwnCalls, Sender, mirror};
-        pub use gathering::Gathering;
-        pub use heads::{Heads, head_arrival, next_opened, read_head, slot_opens, stall, subscribe_heads, unconfirmed_pin};
+        pub use rpc::gathering::Gathering;
+        pub use blocks::heads::{Heads, head_arrival, next_opened, read_head, slot_opens, stall, subscribe_heads, unconfirmed_pin};
         pub use log_search::{LogPage, LogPager, batched_logs};
         // `self`, because a dependency has the same name.
         pub use self::metrics::describe;
-        pub use mock_transport::MockTransport;
-        pub use obstacle::Obstacle;
-        pub use outage::is_filters_fault;
-        pub use pruning::{has_pruned_logs, require_logs};
-        pub use reading::ContractCall;
-        pub use registration::registration;
-        pub use routine::{routine_call, routine_calls, routine_read, routine_reads};
-        pub use rpc::{Rpc, delivery_time, is_congested, is_throttled, obstacle, round_trip, yield_to_due_work};
-        pub use rules::task_rule;
-        pub use sets::{SetError, SetReader, TakesOver};
-        pub use stall::Stall;
+        pub use wire::mock_transport::MockTransport;
+        pub use wire::obstacle::Obstacle;
+        pub use logs::outage::is_filters_fault;
+        pub use logs::pruning::{has_pruned_logs, require_logs};
+        pub use wire::reading::ContractCall;
+        pub use contracts::registration::registration;
+        pub use contracts::routine::{routine_call, routine_calls, routine_read, routine_reads};
+        pub use rpc::client::{Rpc, delivery_time, is_congested, is_throttled, obstacle, round_trip, yield_to_due_work};
+        pub use contracts::rules::task_rule;
+        pub use contracts::sets::{SetError, SetReader, TakesOver};
+        pub use blocks::stall::Stall;
     }
 }

@@ -3,12 +3,13 @@
 use alloy::eips::BlockNumHash;
 use alloy::rpc::types::Log;
 
-use crate::pager::Pager;
+use crate::logs::pager::Pager;
 use crate::{LogFilter, Rpc, RpcError};
 
 cfg_select! {
     target_family = "wasm" => {
-        use crate::{Batcher, LogEntry};
+        use crate::Batcher;
+        use crate::LogEntry;
     }
     _ => {
         mod verified;

@@ -84,16 +84,16 @@ impl Rpc {
 /// An unused address, where calls place code by state override.
 const PROBE_ADDRESS: Address = address!("d177000000000000000000000000000000000001");
 
-pub(super) fn price_probe(block: B256) -> Request {
+pub(crate) fn price_probe(block: B256) -> Request {
     let call = serde_json::json!([
         { "from": Address::ZERO, "to": PROBE_ADDRESS, "data": "0x", "gas": U64::from(PROBE_GAS) },
-        super::at(block),
+        crate::at(block),
         { PROBE_ADDRESS.to_string(): { "code": Bytes::from_static(&PROBE) } },
     ]);
     Request::new("eth_call", &call).anchored(Anchor::Hash(block))
 }
 
-pub(super) fn measured_price(chain: u64, answer: Answer) -> Result<StoragePrice, RpcError> {
+pub(crate) fn measured_price(chain: u64, answer: Answer) -> Result<StoragePrice, RpcError> {
     let answer = match answer {
         // The result is the same for all operators: this chain cannot run the code.
         Err(RpcError::Reverted(_)) => return Ok(StoragePrice::CHEAP),

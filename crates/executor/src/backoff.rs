@@ -11,8 +11,8 @@
 use std::sync::Arc;
 
 use alloy::primitives::Address;
-use ditto_runtime::backoff::Exponential;
-use ditto_runtime::cache::Cache;
+use ditto_daemon::backoff::Exponential;
+use ditto_daemon::cache::Cache;
 use parking_lot::Mutex;
 
 use crate::contracts::Workflow;

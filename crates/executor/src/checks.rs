@@ -11,7 +11,7 @@ use std::sync::{Arc, OnceLock};
 
 use alloy::primitives::{Address, B256};
 use alloy::sol_types::SolValue;
-use ditto_runtime::store::{
+use ditto_daemon::store::{
     ReadableTable, ReadableTableMetadata, Store, StoreError, StoreIdentity, TableDefinition, WriteTransaction, Writer,
     WriterConfig, redb,
 };
@@ -201,7 +201,7 @@ fn put(tx: &WriteTransaction, block: u64, record: &[u8], before: u64, max_bytes:
 mod tests {
     #![allow(clippy::unwrap_used)]
     use alloy::primitives::U256;
-    use ditto_testing::stores::assert_reads_released;
+    use ditto_fixtures::stores::assert_reads_released;
 
     use super::*;
 

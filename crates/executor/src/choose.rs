@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use alloy::primitives::U256;
 use ditto_chain::{Heads, RpcError};
-use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
+use ditto_daemon::stage::{Actor, Deadline, Outbox, Outcome};
 use ditto_tx::{Fees, Pool, offered_data_gas};
 use parking_lot::Mutex;
 

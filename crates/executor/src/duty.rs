@@ -6,7 +6,7 @@ use std::time::Duration;
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::{SolCall, SolInterface};
 use ditto_chain::{Head, Heads, RpcError, Stall};
-use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
+use ditto_daemon::stage::{Actor, Deadline, Outbox, Outcome};
 use metrics::gauge;
 
 use crate::choose::Newest;

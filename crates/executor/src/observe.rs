@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, U256};
 use ditto_chain::RpcError;
+use ditto_daemon::stage::{Actor, Deadline, Outcome};
 use ditto_protocol::FeeCap;
-use ditto_runtime::stage::{Actor, Deadline, Outcome};
 
 use crate::batch::Method;
 use crate::budget::SimulationBudget;

@@ -23,8 +23,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ditto_chain::{Head, Heads};
+use ditto_daemon::stage::{Deadline, Outbox, Pipeline, StageConfig};
 use ditto_protocol::clock::{Clock, SystemClock};
-use ditto_runtime::stage::{Deadline, Outbox, Pipeline, StageConfig};
 use ditto_tx::{Account, Broadcast};
 use tokio_util::sync::CancellationToken;
 

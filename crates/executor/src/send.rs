@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use alloy::primitives::{B256, Bytes, U256};
 use ditto_chain::{Heads, Receipt};
+use ditto_daemon::stage::{Actor, Deadline, Outcome};
 use ditto_protocol::clock::{Clock, SystemClock};
-use ditto_runtime::stage::{Actor, Deadline, Outcome};
 use ditto_tx::{
     Account, Broadcast, Call, Fees, NodeReply, Poll, Pool, Private, SenderState, Status, Tracker, release_nonce,
     upfront_cost,

@@ -1,7 +1,7 @@
 //! Reasons why an executor cannot run due workflows, and their remedies.
 
 use alloy::primitives::{Address, U256};
-use ditto_core::{exact_ether, exact_gwei};
+use ditto_service::{exact_ether, exact_gwei};
 
 use crate::config::ExecutorConfig;
 use crate::packing::LEAST_GAS;

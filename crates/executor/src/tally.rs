@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use alloy::primitives::U256;
-use ditto_core::telemetry::status::MissedTurn;
+use ditto_daemon::store::{StoreError, TableDefinition, Writer};
 use ditto_protocol::clock::{Clock, SystemClock};
-use ditto_runtime::store::{StoreError, TableDefinition, Writer};
+use ditto_telemetry::status::MissedTurn;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Mutex as AsyncMutex;
@@ -165,7 +165,7 @@ fn now() -> u64 {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use alloy::primitives::Address;
-    use ditto_testing::stores::assert_reads_released;
+    use ditto_fixtures::stores::assert_reads_released;
 
     use super::*;
     use crate::checks::Checks;

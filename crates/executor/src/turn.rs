@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use alloy::primitives::Address;
 use ditto_chain::Stall;
-use ditto_core::telemetry::Check;
+use ditto_telemetry::Check;
 use metrics::{counter, gauge};
 use parking_lot::Mutex;
 use strum::VariantNames;
@@ -368,7 +368,7 @@ impl Turn {
 #[cfg(test)]
 mod tests {
     use alloy::primitives::U256;
-    use ditto_core::telemetry::{Readiness, measured};
+    use ditto_telemetry::{Readiness, measured};
 
     use super::*;
 

@@ -18,7 +18,7 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolEvent;
 use ditto_chain::{Batcher, LogEntry, LogFilter, RpcError};
-use ditto_runtime::store::StoreError;
+use ditto_daemon::store::StoreError;
 
 use crate::checks::{Check, Records};
 use crate::contracts::DittoEntryPoint::{

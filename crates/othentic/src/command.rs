@@ -7,7 +7,7 @@ mod options;
 use alloy::primitives::Bytes;
 use anyhow::{Context, ensure};
 use clap::{Parser, Subcommand};
-use ditto_core::hardening::forbid_dumps;
+use ditto_host::hardening::forbid_dumps;
 
 use crate::revert::explain;
 

@@ -7,7 +7,7 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use alloy::primitives::{Address, B256, U256};
-use ditto_core::exposed::shown;
+use ditto_host::exposed::shown;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
@@ -104,7 +104,7 @@ fn read(path: &Path) -> Result<String, FileError> {
     if bytes.len() as u64 > MAX_FILE_BYTES {
         return Err(malformed(FormatError::TooLarge));
     }
-    ditto_core::text::of(&bytes).map_err(|cause| malformed(FormatError::Encoding(cause)))
+    ditto_host::text::of(&bytes).map_err(|cause| malformed(FormatError::Encoding(cause)))
 }
 
 /// Reads an object with named fields, a `sendTask` request, or that request's parameters.

@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 use alloy::hex;
 use alloy::primitives::{B256, keccak256};
 use alloy::sol_types::SolValue;
-use ditto_runtime::owner;
-use ditto_runtime::store::{Distrust, Store, StoreError, StoreIdentity, TableDefinition};
+use ditto_daemon::owner;
+use ditto_daemon::store::{Distrust, Store, StoreError, StoreIdentity, TableDefinition};
 
 use crate::bls::PublicKey;
 use crate::message::Verdict;
@@ -107,10 +107,9 @@ fn lock(directory: &Path, path: PathBuf) -> Result<File, JournalError> {
 
 #[cfg(test)]
 mod tests {
-    use std::assert_matches;
-    use std::fs;
+    use std::{assert_matches, fs};
 
-    use ditto_testing::stores::assert_reads_released;
+    use ditto_fixtures::stores::assert_reads_released;
 
     use super::*;
     use crate::bls::SecretKey;

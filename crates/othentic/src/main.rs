@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 
 use clap::Parser;
-use ditto_core::console;
+use ditto_host::console;
 use ditto_othentic::command::Cli;
 
 fn main() -> ExitCode {

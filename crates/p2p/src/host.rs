@@ -49,7 +49,7 @@ mod tests {
 
     #[tokio::test]
     async fn a_node_without_a_name_server_listens_and_its_port_is_in_use() {
-        let port = ditto_runtime::ports::free_port().unwrap();
+        let port = ditto_daemon::ports::free_port().unwrap();
         let address: Multiaddr = format!("/ip4/127.0.0.1/tcp/{port}").parse().unwrap();
         assert!(!is_in_use(&address));
         let realm = Realm { network: "test".to_owned(), chain_id: 1 };

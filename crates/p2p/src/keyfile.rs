@@ -8,11 +8,10 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use ditto_daemon::{owner, write_atomically};
 use libp2p::PeerId;
 use libp2p::identity::Keypair;
 use zeroize::Zeroizing;
-
-use ditto_runtime::{owner, write_atomically};
 
 const NAME: &str = "p2p.key";
 

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use alloy::primitives::Address;
-use ditto_runtime::write_atomically;
+use ditto_daemon::write_atomically;
 use libp2p::Multiaddr;
 use tokio::sync::watch;
 

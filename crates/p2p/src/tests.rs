@@ -10,6 +10,7 @@ mod unadmitted;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ditto_telemetry::measured;
 use futures::StreamExt;
 use libp2p::identity::Keypair;
 use libp2p::request_response::{Event as Exchange, Message};
@@ -21,7 +22,6 @@ use tokio_util::sync::CancellationToken;
 use super::auth::{self, Ends, Realm};
 use super::behaviour::{self, Behaviour, BehaviourEvent};
 use super::*;
-use ditto_core::telemetry::measured;
 
 /// Only ends a test that would hang.
 const TIMEOUT: Duration = Duration::from_secs(240);

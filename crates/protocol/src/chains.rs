@@ -5,7 +5,7 @@
 
 use alloy_core::primitives::{Address, address};
 
-/// One chain. `Preset` in `ditto-core` describes the fields that it shares.
+/// One chain. `Preset` in `ditto-config` describes the fields that it shares.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Chain {
     pub name: &'static str,

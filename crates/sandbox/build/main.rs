@@ -6,9 +6,12 @@
 
 mod ens;
 
-use std::{env, error::Error, fs, path::Path, process::ExitCode};
+use std::error::Error;
+use std::path::Path;
+use std::process::ExitCode;
+use std::{env, fs};
 
-use ditto_package_files::Package;
+use ditto_crate_sources::Package;
 // Only its files are read.
 use ens_normalize_rs as _;
 

@@ -8,7 +8,7 @@ use std::{
     process::ExitCode,
 };
 
-use ditto_package_files::Package;
+use ditto_crate_sources::Package;
 
 const BINDINGS: &str = "gen/src_binding_debug_x86_64-unknown-linux-gnu.rs";
 const QUICKJS: &str = "vendor/quickjs-ng";

@@ -12,10 +12,10 @@
 //! Batches of a slot reach their quorum at about the same time, and each certificate needs a disk sync. So several
 //! are recorded together and share one sync.
 
-use ditto_core::telemetry::{Check, spans};
+use ditto_daemon::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::verdict::Verdict;
-use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
+use ditto_telemetry::{Check, spans};
 use tracing::Instrument;
 
 use crate::batch::{Certified, PartId};

@@ -8,11 +8,11 @@ use std::time::Duration;
 
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
+use ditto_daemon::stage::{Deadline, Handler, Outcome};
 use ditto_p2p::{PublishError, Topic, Transport};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::wire::Split;
-use ditto_runtime::stage::{Deadline, Handler, Outcome};
 use ditto_tx::Signer;
 
 use crate::votes::SplitRequest;

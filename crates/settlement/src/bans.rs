@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Address;
-use ditto_runtime::backoff::Exponential;
+use ditto_daemon::backoff::Exponential;
 use parking_lot::Mutex;
 
 use crate::config::VerificationConfig;

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, U256, keccak256};
 use alloy::sol_types::SolStruct;
-use ditto_core::telemetry::spans;
 use ditto_protocol::bls::Signature;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::consent::{SigningDomain, UserOpRejection, VerdictBatch};
@@ -12,6 +11,7 @@ use ditto_protocol::proposal::{BatchId, ProposedBatch};
 use ditto_protocol::task::Task;
 use ditto_protocol::userop::UserOperation;
 use ditto_protocol::verdict::{Verdict, VerdictVector};
+use ditto_telemetry::spans;
 use tracing::Span;
 
 use crate::task_state::TaskState;
@@ -218,9 +218,10 @@ impl Certified {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
+    use proptest::prelude::*;
+
     use super::*;
     use crate::testing::{batch, domain};
-    use proptest::prelude::*;
 
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(32))]

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use ditto_chain::{Heads, RpcUrl};
+use ditto_daemon::stage::StageConfig;
+use ditto_daemon::store::WriterConfig;
 use ditto_protocol::network::Route;
-use ditto_runtime::stage::StageConfig;
-use ditto_runtime::store::WriterConfig;
 use serde::{Deserialize, Serialize};
 
 /// The tables that configure the pipeline, wherever it runs.

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use alloy::primitives::B256;
+use ditto_announcement::{ContractsError, check_contracts, foreign_power_source};
 use ditto_chain::{ContractsConfig, Head, Heads, Rpc};
-use ditto_core::doctor::Findings;
-use ditto_core::doctor::chain::Chains;
-use ditto_core::onchain_config::{ContractsError, check_contracts, foreign_power_source};
-use ditto_core::telemetry::Check;
+use ditto_service::doctor::Findings;
+use ditto_service::doctor::chain::Chains;
+use ditto_telemetry::Check;
 
 const SECTION: &str = "network";
 const WHAT: &str = "contracts";

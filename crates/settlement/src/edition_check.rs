@@ -4,13 +4,13 @@
 
 use std::time::Duration;
 
-use ditto_core::doctor::Findings;
-use ditto_core::doctor::chain::Chains;
-use ditto_core::onchain_config::Announcement;
-use ditto_core::telemetry::Check;
+use ditto_announcement::Announcement;
 use ditto_protocol::clock::{Clock, SlotClock, SystemClock};
 use ditto_protocol::edition::{EDITION, OutsideEdition};
 use ditto_protocol::network::{Adopted, NetworkConfig, announced_route};
+use ditto_service::doctor::Findings;
+use ditto_service::doctor::chain::Chains;
+use ditto_telemetry::Check;
 
 /// Pause between two checks: less than the shortest slot.
 const INTERVAL: Duration = Duration::from_millis(250);
@@ -65,10 +65,10 @@ pub async fn with_announcement(network: &NetworkConfig, chains: &Chains) -> Opti
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
-    use ditto_core::telemetry::Readiness;
+    use ditto_fixtures::{ManualClock, middle_of};
     use ditto_protocol::edition::EditionStarts;
     use ditto_protocol::network::await_route;
-    use ditto_testing::{ManualClock, middle_of};
+    use ditto_telemetry::Readiness;
 
     use super::*;
 
@@ -82,7 +82,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_node_is_ready_only_in_its_edition() {
-        let mut network = ditto_testing::network();
+        let mut network = ditto_fixtures::network();
         EditionStarts::from_fn(|edition| Some(if edition > EDITION { 200 } else { 100 })).configure(&mut network);
         assert_eq!(failure(&network, 99).await, Some(OutsideEdition::NotBegun { from: 100 }.to_string()));
         assert_eq!(failure(&network, 100).await, None);
@@ -92,7 +92,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn governance_is_not_blamed_before_its_announcement_is_read() {
-        let mut network = ditto_testing::network();
+        let mut network = ditto_fixtures::network();
         EditionStarts::default().configure(&mut network);
         assert_eq!(failure(&network, 5).await, Some(OutsideEdition::Unannounced.to_string()));
         await_route(&network.adopted);

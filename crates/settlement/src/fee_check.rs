@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 
 use alloy::eips::BlockNumHash;
 use ditto_chain::{ChainConfig, Head, Rpc};
-use ditto_core::config::presets::Preset;
-use ditto_core::doctor::Findings;
-use ditto_core::exact_gwei;
+use ditto_config::presets::Preset;
 use ditto_protocol::network::NetworkConfig;
+use ditto_service::doctor::Findings;
+use ditto_service::exact_gwei;
 
 use crate::block_space::BlockSpace;
 use crate::config::SubmissionConfig;
@@ -90,7 +90,7 @@ pub async fn examine_room(
 mod tests {
     #![allow(clippy::unwrap_used)]
     use alloy::primitives::{Address, B256};
-    use ditto_core::doctor::Status;
+    use ditto_service::doctor::Status;
     use serde_json::json;
 
     use super::*;

@@ -11,13 +11,13 @@ use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::{
     ContractsConfig, Head, Heads, Rpc, RpcError, SetError, SetReader, Settling, next_opened, routine_call, task_rule,
 };
-use ditto_core::telemetry::Check;
 use ditto_p2p::Network;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::committee::Electorate;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::quorum::TaskRule;
+use ditto_telemetry::Check;
 use parking_lot::{Mutex, RwLock};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -286,9 +286,10 @@ impl Following {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
+    use ditto_telemetry::measured;
+
     use super::*;
     use crate::testing::{SLOT, operator_set};
-    use ditto_core::telemetry::measured;
 
     #[test_fork::test]
     fn an_electorate_is_cached_until_the_set_or_rule_changes() {

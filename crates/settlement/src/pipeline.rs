@@ -31,12 +31,12 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use ditto_chain::{ContractsConfig, Heads, Rpc};
-use ditto_core::telemetry::Check;
+use ditto_daemon::stage::{Outbox, Pipeline, PoolError};
 use ditto_p2p::{Event, Transport};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
-use ditto_runtime::stage::{Outbox, Pipeline, PoolError};
+use ditto_telemetry::Check;
 use ditto_tx::{Account, Broadcast, Signer};
 use tokio::sync::mpsc;
 

@@ -6,13 +6,12 @@ use std::time::Instant;
 
 use alloy::primitives::utils::format_ether;
 use alloy::primitives::{Address, B256, U256};
-use ditto_core::telemetry;
-use ditto_core::telemetry::Check;
-use ditto_core::telemetry::status::Done;
+use ditto_daemon::{stage, store};
 use ditto_p2p as p2p;
 use ditto_protocol::clock::{Slot, SlotClock, SlotSchedule};
 use ditto_protocol::verdict::Verdict;
-use ditto_runtime::{stage, store};
+use ditto_telemetry::Check;
+use ditto_telemetry::status::Done;
 use metrics::{Unit, counter, describe_counter, describe_gauge, describe_histogram, gauge, histogram};
 use parking_lot::{Mutex, MutexGuard};
 use serde::Serialize;
@@ -285,7 +284,7 @@ pub async fn log_slots(report: Report, clock: SlotClock, patience: Slot, idle: b
 
 /// Describes all metrics that an aggregator exports: its own, its stages', its stores' and its process's.
 pub fn describe_all() {
-    telemetry::describe();
+    ditto_telemetry::describe();
     stage::describe();
     store::describe();
     p2p::describe();
@@ -347,8 +346,9 @@ fn describe() {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use ditto_protocol::task::Occurrence;
+
+    use super::*;
 
     fn moved(slot: Slot, workflow: u64, state: TaskState) -> TaskTransition {
         TaskTransition { slot, task: Occurrence { workflow, slot }, state }
@@ -376,7 +376,7 @@ mod tests {
     #[test]
     fn an_underfunded_submitter_is_reported_until_funded() {
         let report = Report::new(SlotSchedule { genesis_seconds: 0, slot_seconds: 2 });
-        let ready = ditto_core::telemetry::Readiness::new();
+        let ready = ditto_telemetry::Readiness::new();
         report.balance(U256::ZERO);
         report.tell_funds(Address::repeat_byte(7), ready.check("funds"));
         assert!(ready.is_ready(), "its balance is not known yet");

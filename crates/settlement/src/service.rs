@@ -8,12 +8,12 @@ use std::path::Path;
 use std::sync::Arc;
 
 use ditto_chain::{ContractsConfig, Heads, Rpc};
-use ditto_core::telemetry::Check;
+use ditto_daemon::stage::{Pipeline, PoolError};
 use ditto_p2p::{Event, Network, Transport};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::{NetworkConfig, announced_route};
-use ditto_runtime::stage::{Pipeline, PoolError};
+use ditto_telemetry::Check;
 use ditto_tx::{Account, Broadcast, Private, RelayError, Signer};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use ditto_core::doctor::Findings;
-use ditto_core::keystore::SecretSource;
+use ditto_keys::keystore::SecretSource;
+use ditto_service::doctor::Findings;
 use ditto_tx::Signer;
 
 const WHAT: &str = "keys.web3signer";

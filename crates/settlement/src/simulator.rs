@@ -5,6 +5,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ditto_daemon::stage::{Pipeline, StageConfig};
+use ditto_fixtures::ManualClock;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_p2p::{NullTransport, PeerId};
 use ditto_protocol::bls::{Purpose, Signature, SignatureSum};
@@ -14,8 +16,6 @@ use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::quorum::{QuorumRule, TaskRule};
 use ditto_protocol::verdict::VerdictVector;
 use ditto_protocol::wire::{Split, Vote};
-use ditto_runtime::stage::{Pipeline, StageConfig};
-use ditto_testing::ManualClock;
 
 use crate::ask::signed;
 use crate::bans::Bans;

@@ -6,6 +6,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
 use alloy::signers::local::PrivateKeySigner;
+use ditto_fixtures::signer_key;
+pub use ditto_fixtures::{SLOT, controller, domain, network, secret};
 use ditto_protocol::bls::{Purpose, Signature};
 use ditto_protocol::committee::Electorate;
 use ditto_protocol::operators::OperatorSet;
@@ -14,8 +16,6 @@ use ditto_protocol::quorum::TaskRule;
 use ditto_protocol::task::Task;
 use ditto_protocol::verdict::VerdictVector;
 use ditto_protocol::wire::Vote;
-use ditto_testing::signer_key;
-pub use ditto_testing::{SLOT, controller, domain, network, secret};
 use metrics::{Counter, Gauge, Histogram, Key, KeyName, Metadata, Recorder, SharedString, Unit};
 
 use crate::batch::Batch;
@@ -25,7 +25,7 @@ pub fn signer(index: usize) -> PrivateKeySigner {
 }
 
 pub fn operator_set(powers: &[u128]) -> Arc<OperatorSet> {
-    Arc::new(ditto_testing::operator_set(powers))
+    Arc::new(ditto_fixtures::operator_set(powers))
 }
 
 /// All operators by power; approval takes two thirds and rejection one third.
@@ -34,12 +34,12 @@ pub fn electorate(set: &OperatorSet) -> Electorate {
 }
 
 pub fn task(workflow: u64) -> Task {
-    ditto_testing::task(workflow, SLOT)
+    ditto_fixtures::task(workflow, SLOT)
 }
 
 /// A proposal of one batch, signed by the member with this index.
 pub fn propose(performer: usize, tasks: Vec<Task>) -> ProposedBatch {
-    ditto_testing::propose(&domain(), &signer_key(performer), SLOT, tasks)
+    ditto_fixtures::propose(&domain(), &signer_key(performer), SLOT, tasks)
 }
 
 pub fn batch(performer: usize, tasks: u64) -> Arc<Batch> {
@@ -50,7 +50,7 @@ pub fn batch(performer: usize, tasks: u64) -> Arc<Batch> {
 
 /// The time in the middle of the slot.
 pub fn now_ms() -> u64 {
-    ditto_testing::middle_of(SLOT)
+    ditto_fixtures::middle_of(SLOT)
 }
 
 pub fn vote(batch: &Batch, attester: usize, verdicts: &[u8]) -> Vote {

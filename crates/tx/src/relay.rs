@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use alloy::transports::http::reqwest::{self, Client, StatusCode, Url};
 use ditto_chain::{Answer, RpcError, RpcUrl, http};
-use ditto_system::Untrusted;
+use ditto_host::Untrusted;
 use serde_json::value::to_raw_value;
 use serde_json::{Value, json};
 

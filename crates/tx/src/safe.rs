@@ -4,7 +4,7 @@ use std::io;
 use std::path::Path;
 
 use alloy::primitives::{Address, keccak256};
-use ditto_system as system;
+use ditto_host as system;
 use serde_json::{Value, json};
 
 use crate::sender::Intent;

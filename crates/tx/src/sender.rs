@@ -14,14 +14,17 @@ mod lagging;
 use std::sync::Arc;
 use std::time::Duration;
 
+use alloy::eips::BlockId;
 use alloy::primitives::{Address, B256, U256};
 use alloy::rpc::types::TransactionReceipt;
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, anyhow, bail};
+use attempts::{Attempts, Recorder};
 pub use ditto_chain::Intent;
 use ditto_chain::{EthCall, LATEST, Rpc, RpcError};
+use ditto_host::{Instant, now_ms, sleep};
 use ditto_protocol::FeeCap;
-use ditto_system::{Instant, now_ms, sleep};
+use earlier::{Continued, Earlier};
 use parking_lot::Mutex;
 
 use crate::account::upfront_cost;
@@ -30,9 +33,6 @@ use crate::{
     Account, Broadcast, Call, FeeRule, Fees, NodeReply, NonceGuard, NonceUser, Response, Signed, Signer, Submission,
     Transmitter,
 };
-use alloy::eips::BlockId;
-use attempts::{Attempts, Recorder};
-use earlier::{Continued, Earlier};
 
 /// Most signatures of one transaction when others take its nonces, and most tries of a search.
 const TRIES: usize = 5;

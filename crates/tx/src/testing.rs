@@ -55,7 +55,7 @@ pub struct Node {
 
 fn connect(url: &str) -> Arc<Rpc> {
     let config = ChainConfig::new(vec![url.into()]);
-    Arc::new(Rpc::new(CHAIN, &ChainConfig { timeout_ms: ditto_testing::PATIENCE_MS, ..config }).unwrap())
+    Arc::new(Rpc::new(CHAIN, &ChainConfig { timeout_ms: ditto_fixtures::PATIENCE_MS, ..config }).unwrap())
 }
 
 impl Node {

@@ -8,7 +8,7 @@ use std::time::Instant;
 use alloy::primitives::{Address, B256, U64};
 use ditto_chain::{LATEST, Receipt, Request, Rpc, RpcError};
 #[cfg(target_family = "wasm")]
-use ditto_system::Instant;
+use ditto_host::Instant;
 use serde::de::{DeserializeOwned, IgnoredAny};
 
 use crate::lookup::{self, Search};

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use alloy::primitives::{Address, B512, Signature, keccak256};
 use alloy::transports::http::reqwest::{Certificate, Client, Identity, RequestBuilder, StatusCode, Url};
 use ditto_chain::{RpcUrl, http};
-use ditto_runtime::health::Readiness;
+use ditto_daemon::health::Readiness;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use tokio::sync::Notify;

@@ -173,7 +173,7 @@ mod tests {
         assert_eq!(
             at,
             curators::ADDRESS,
-            "the bytecode has changed: write this address into crates/chain/src/bindings.rs"
+            "the bytecode has changed: write this address into crates/chain/src/contracts/bindings.rs"
         );
     }
 

@@ -5,10 +5,10 @@ use std::path::PathBuf;
 use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, U256};
 use clap::{Args, Parser, Subcommand};
-use ditto_core::address::parse_address;
-use ditto_core::config::parse_key_value;
-use ditto_core::config::presets::Preset;
-use ditto_core::keystore::command::CostFlag;
+use ditto_config::address::parse_address;
+use ditto_config::parse_key_value;
+use ditto_config::presets::Preset;
+use ditto_keys::keystore::command::CostFlag;
 use ditto_network::units::parse_amount;
 use ditto_network::{Load, Loss};
 use ditto_protocol::CHAINS;
@@ -115,7 +115,7 @@ pub enum Command {
     },
     /// Create, import, export and describe keystores
     #[command(subcommand)]
-    Keys(ditto_core::keystore::command::KeystoreCommand),
+    Keys(ditto_keys::keystore::command::KeystoreCommand),
     /// Print completions for a shell
     Completions { shell: clap_complete::Shell },
     /// Write the man pages, for packages

@@ -8,9 +8,11 @@ use std::process::ExitCode;
 use std::sync::Arc;
 
 use anyhow::{Context, anyhow, ensure};
+pub use args::Cli;
+use args::{Command, Common, Delivery, Fund, Sending};
 use clap::CommandFactory;
-use ditto_core::address::parse_address;
-use ditto_core::config::presets::Preset;
+use ditto_config::address::parse_address;
+use ditto_config::presets::Preset;
 use ditto_network::setup::HONEST_PENALTIES;
 use ditto_network::spec_file::{self, Founding};
 use ditto_network::units::date;
@@ -19,9 +21,6 @@ use ditto_network::{
     setup, sources, who_pays_whom,
 };
 use serde_json::json;
-
-pub use args::Cli;
-use args::{Command, Common, Delivery, Fund, Sending};
 
 /// The JSON schema with which editors check a network file, and the name of its copy beside that file.
 const SCHEMA: &str = include_str!("../../../docs/schemas/network.schema.json");
@@ -51,7 +50,7 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
         Command::Check => {
             let mut findings = common.inspect(check::run).await?;
             findings.extend(common.drift().await?);
-            if !ditto_core::doctor::show(&findings, common.json) {
+            if !ditto_service::doctor::show(&findings, common.json) {
                 return Ok(ExitCode::FAILURE);
             }
         }
@@ -116,7 +115,7 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
                 &format!("{} lists {count} contracts.", index.display()),
             );
         }
-        Command::Keys(command) => ditto_core::keystore::command::act(&command)?,
+        Command::Keys(command) => ditto_keys::keystore::command::act(&command)?,
         Command::Completions { shell } => {
             // `generate` panics if its output fails.
             let mut script = Vec::new();

@@ -6,9 +6,9 @@ use alloy::primitives::{Address, B256};
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, bail, ensure};
 use ditto_chain::RpcUrl;
-use ditto_core::doctor::{Finding, Findings};
-use ditto_core::keystore::{KeyKind, SecretSource};
+use ditto_keys::keystore::{KeyKind, SecretSource};
 use ditto_network::{Deployment, Endpoints, Kind, Planner, Result, Spec, Wallet, safe_files, setup, spec_file};
+use ditto_service::doctor::{Finding, Findings};
 use serde::Serialize;
 use serde_json::{Value, json};
 

@@ -139,7 +139,7 @@ pub fn entry_point(setup: &mut Setup, artifact: &Path) -> Result<()> {
     if setup.planner.has_code(chain, ENTRY_POINT)? {
         return Ok(());
     }
-    let compiled = ditto_core::text::read(artifact).ok().and_then(|text| serde_json::from_str::<Compiled>(&text).ok());
+    let compiled = ditto_host::text::read(artifact).ok().and_then(|text| serde_json::from_str::<Compiled>(&text).ok());
     let is_canonical = |code: &Bytes| CREATE2_PROXY.create2_from_code(ENTRY_POINT_SALT, code) == ENTRY_POINT;
     let code = compiled.map(|compiled| compiled.bytecode).filter(is_canonical).ok_or_else(|| {
         let problem = format!(

@@ -5,7 +5,7 @@ use std::process::{Command, Stdio};
 use alloy::primitives::utils::parse_ether;
 use alloy::primitives::{Address, Bytes, U256};
 use ditto_chain::bindings::attestation_center::AttestationCenter;
-use ditto_core::keystore::{KeyKind, SecretSource, SecretStorage};
+use ditto_keys::keystore::{KeyKind, SecretSource, SecretStorage};
 use ditto_network::spec_file;
 use serde_json::{Value, json};
 

@@ -11,9 +11,9 @@ use alloy::primitives::{Address, U64, address};
 use alloy::rpc::types::{Log, Transaction, TransactionReceipt};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_daemon::ports::free_port;
 use ditto_executor::contracts::DittoEntryPoint::getAssignedOperatorCall;
-use ditto_runtime::ports::free_port;
-use ditto_testing::web3signer::MockWeb3Signer;
+use ditto_fixtures::web3signer::MockWeb3Signer;
 use serde_json::{Value, json};
 
 use crate::chain::{ARBITRUM, Chain, Process, eventually, read_json};
@@ -188,7 +188,7 @@ fn await_execution(chain: &Chain, nodes: &mut [Node], account: Address, submitte
 fn register_a_safe_as_executor(mut shell: Shell) {
     let (founder, entry_point) = (shell.founder, shell.founder.contract("DittoEntryPoint"));
     let safe = Safe::with_owners(&founder.chain, vec![shell.key("one"), shell.key("two")]);
-    let (signer, cast) = (shell.key("signer"), ditto_testing::npm::foundry("cast").unwrap());
+    let (signer, cast) = (shell.key("signer"), ditto_fixtures::npm::foundry("cast").unwrap());
     let line = |command: &str| format!("ditto-operator {command} --controller {}", safe.address);
     let execute = |shell: &Shell, command: &str| {
         shell.run(&line(&format!("{command} --safe-file batch.json")));

@@ -1,10 +1,10 @@
 //! What nodes take from an announcement that governance has changed.
 
 use alloy::primitives::Address;
+use ditto_announcement::{Announcement, NOTICE_SLOTS, earliest_edition_start};
 use ditto_chain::RpcUrl;
 use ditto_chain::bindings::attestation_center::AttestationCenter::{announceCall, announcementCall};
-use ditto_core::config::Layers;
-use ditto_core::onchain_config::{Announcement, NOTICE_SLOTS, earliest_edition_start};
+use ditto_config::Layers;
 use ditto_protocol::edition::{EDITION, EditionStarts};
 use ditto_protocol::network::NetworkConfig;
 use serde_json::{Value, json};

@@ -3,9 +3,9 @@
 use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, B256, Bytes, U64};
 use alloy::sol_types::SolValue;
+use ditto_announcement::UsedPowers;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{ChainConfig, Rpc};
-use ditto_core::onchain_config::UsedPowers;
 use ditto_stake::bindings::treasury::Rewards::certifyCall;
 use ditto_stake::rewards::Tree;
 use serde_json::{Value, json};

@@ -13,7 +13,7 @@ const WITH_KEY: &str = "revised_entry_point = true\n[network]\n";
 
 /// Gives the network's entry point the code that it would have had.
 fn downgrade(founder: &Founder, entry_point: Address) {
-    let creation = ditto_testing::entry_point::earlier_entry_point(founder.address, founder.contract("OblsRestaking"));
+    let creation = ditto_fixtures::entry_point::earlier_entry_point(founder.address, founder.contract("OblsRestaking"));
     let code: Bytes = founder.chain.request("eth_call", json!([{ "data": creation }, "latest"]));
     founder.chain.control("anvil_setCode", json!([entry_point, code]));
     let deployer = founder.contract("NetworkDeployer");
@@ -21,7 +21,7 @@ fn downgrade(founder: &Founder, entry_point: Address) {
     let is_set =
         |slot: &B256| !founder.chain.request::<B256>("eth_getStorageAt", json!([deployer, slot, "latest"])).is_zero();
     let slot = (0..3).map(record).find(is_set).unwrap();
-    let hash = keccak256(ditto_testing::entry_point::earlier_entry_point_code());
+    let hash = keccak256(ditto_fixtures::entry_point::earlier_entry_point_code());
     founder.chain.control("anvil_setStorageAt", json!([deployer, slot, hash]));
 }
 

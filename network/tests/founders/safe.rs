@@ -51,7 +51,7 @@ impl<'a> Safe<'a> {
         let deploy = |directory: &str, name: &str, arguments: &[u8]| {
             let file =
                 format!("@safe-global/safe-smart-account/build/artifacts/contracts/{directory}/{name}.sol/{name}.json");
-            chain.deploy(ditto_testing::npm::find(&file).unwrap(), arguments)
+            chain.deploy(ditto_fixtures::npm::find(&file).unwrap(), arguments)
         };
         let address = deploy("proxies", "SafeProxy", &deploy(".", "Safe", &[]).abi_encode());
         let (threshold, handler) = (U256::from(owners.len()), deploy("handler", "CompatibilityFallbackHandler", &[]));

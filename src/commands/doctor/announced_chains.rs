@@ -1,7 +1,7 @@
 //! Checks that the configuration has every chain that governance has announced.
 
-use ditto_core::doctor::Findings;
 use ditto_protocol::clock::{Clock, SystemClock};
+use ditto_service::doctor::Findings;
 use ditto_settlement::edition_check::with_announcement;
 
 use crate::config::OperatorConfig;

@@ -1,7 +1,7 @@
 //! Checks that the operator can establish the history of announcements, without which it signs nothing.
 
-use ditto_core::doctor::Findings;
-use ditto_core::onchain_config::{missing_history, read_with_state};
+use ditto_announcement::{missing_history, read_with_state};
+use ditto_service::doctor::Findings;
 
 use crate::config::OperatorConfig;
 

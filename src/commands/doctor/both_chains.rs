@@ -4,8 +4,8 @@
 use alloy::primitives::B256;
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_core::doctor::Findings;
-use ditto_core::terminal::with_causes;
+use ditto_host::terminal::with_causes;
+use ditto_service::doctor::Findings;
 
 use crate::commands::stake::next_step;
 use crate::config::OperatorConfig;

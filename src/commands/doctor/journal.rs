@@ -1,8 +1,8 @@
 //! Opens the journal as the operator does, so both find the same problems.
 
-use ditto_core::as_service;
-use ditto_core::doctor::{Findings, disk};
-use ditto_runtime::store::StoreError;
+use ditto_daemon::store::StoreError;
+use ditto_service::as_service;
+use ditto_service::doctor::{Findings, disk};
 
 use crate::commands::journal::current_slot;
 use crate::config::OperatorConfig;

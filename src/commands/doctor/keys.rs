@@ -1,13 +1,13 @@
 //! Checks the keys: whether they exist, are encrypted, are readable only by their owner, and are of the right kind.
 
-use ditto_core::doctor::Findings;
-use ditto_core::keystore::{KeystoreError, SecretError, SecretSource, SecretStorage};
+use ditto_host::terminal::with_causes;
+use ditto_keys::keystore::{KeystoreError, SecretError, SecretSource, SecretStorage};
+use ditto_service::doctor::Findings;
 use ditto_settlement::signer_check;
 
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;
 use crate::slashing_protection::Journal;
-use ditto_core::terminal::with_causes;
 
 const SECTION: &str = "keys";
 

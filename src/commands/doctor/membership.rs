@@ -7,11 +7,11 @@ use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::attestation_center::AttestationCenter::taskDefinitionCall;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Rpc, RpcError, SetError, SetReader, at, task_rule};
-use ditto_core::doctor::Findings;
-use ditto_core::doctor::chain::Heads;
-use ditto_core::exact_ether;
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::operators::{Member, OperatorSet};
+use ditto_service::doctor::Findings;
+use ditto_service::doctor::chain::Heads;
+use ditto_service::exact_ether;
 
 use super::next_sets;
 use crate::commands::leaving::OblsView;

@@ -17,16 +17,16 @@ mod workers;
 
 use alloy::hex::encode_prefixed;
 use clap::Args;
-use ditto_core::config::Loaded;
-use ditto_core::doctor::{
+use ditto_config::Loaded;
+use ditto_host::terminal::with_causes;
+use ditto_p2p::P2pConfig;
+use ditto_service::doctor::{
     Finding, Findings, Listener, chain, clock, config, disk, network, pace, ports, resolver, show, storage,
 };
-use ditto_p2p::P2pConfig;
 use ditto_settlement::{Role, contracts_check, edition_check, examine_latency, fee_check, signer_check};
 
 use super::executor::{ExecutorTarget, settings};
 use crate::config::OperatorConfig;
-use ditto_core::terminal::with_causes;
 
 #[derive(Args)]
 pub struct DoctorOptions {

@@ -3,9 +3,9 @@
 
 use alloy::primitives::Address;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_core::doctor::Findings;
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::operators::{Member, OperatorSet};
+use ditto_service::doctor::Findings;
 
 use crate::commands::leaving::{Leaving, OblsView};
 
@@ -119,8 +119,8 @@ mod tests {
     use alloy::primitives::{B256, Bytes, U256};
     use alloy::sol_types::{SolCall, SolValue};
     use ditto_chain::{Head, SetReader};
-    use ditto_core::doctor::Status;
     use ditto_protocol::bls::SecretKey;
+    use ditto_service::doctor::Status;
     use serde_json::{Value, json};
 
     use super::*;

@@ -1,6 +1,6 @@
 //! Checks the resources that the operating system gives a process here: cores, memory, file descriptors.
 
-use ditto_core::doctor::Findings;
+use ditto_service::doctor::Findings;
 use rustix::process::{Resource, getrlimit};
 
 use crate::config::OperatorConfig;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ditto_chain::{Batcher, Rpc, first_block};
-use ditto_core::doctor::Findings;
+use ditto_service::doctor::Findings;
 use ditto_workflow::registry::{FirstEvents, Registry};
 use futures::future::join_all;
 

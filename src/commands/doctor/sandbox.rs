@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use ditto_core::doctor::Findings;
 use ditto_sandbox::{
     Input, Job, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Sandbox, SandboxConfig, protections,
 };
+use ditto_service::doctor::Findings;
 
 const SECTION: &str = "sandbox";
 /// A workflow that uses the language, the SDK and the clock.

@@ -2,12 +2,12 @@
 
 use alloy::primitives::{Address, B256};
 use anyhow::Context;
+use ditto_announcement::{Deployer, Review, noticed_on_l1};
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Rpc, RpcError};
-use ditto_core::doctor::Findings;
-use ditto_core::doctor::chain::Heads;
-use ditto_core::onchain_config::{Deployer, Review, noticed_on_l1};
-use ditto_core::terminal::with_causes;
+use ditto_host::terminal::with_causes;
+use ditto_service::doctor::Findings;
+use ditto_service::doctor::chain::Heads;
 use ditto_stake::bindings::governance::AvsGovernance::slasherCall;
 use ditto_stake::bindings::handler::InternalTaskHandler::{isConvictedCall, oblsCall};
 use ditto_stake::convictions::{Conviction, challenges, convictions};
@@ -308,8 +308,8 @@ async fn check_power_source(
 mod tests {
     #![allow(clippy::unwrap_used)]
     use alloy::signers::local::PrivateKeySigner;
-    use ditto_core::doctor::Status;
     use ditto_protocol::bls::SecretKey;
+    use ditto_service::doctor::Status;
     use ditto_stake::Stake;
 
     use super::*;

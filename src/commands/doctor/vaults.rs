@@ -5,14 +5,14 @@ use std::sync::Arc;
 use alloy::primitives::utils::format_ether;
 use alloy::primitives::{Address, U256};
 use ditto_chain::{Head, Rpc, RpcError};
-use ditto_core::doctor::Findings;
-use ditto_core::telemetry::status::ExecutorStatus;
 use ditto_executor::config::ExecutorConfig;
 use ditto_executor::prices::asked;
 use ditto_executor::situation::{Role, Situation};
 use ditto_executor::skip_reason::SkipReason;
 use ditto_executor::status::operator_of;
 use ditto_executor::{probe, unprofitable_terms};
+use ditto_service::doctor::Findings;
+use ditto_telemetry::status::ExecutorStatus;
 
 use crate::commands::executor::{ExecutorTarget, NotConnected};
 

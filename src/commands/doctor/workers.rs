@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::future::ready;
 use std::time::Duration;
 
-use ditto_core::doctor::Findings;
+use ditto_service::doctor::Findings;
 use futures::StreamExt;
 
 use crate::config::OperatorConfig;

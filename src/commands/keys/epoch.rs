@@ -6,13 +6,13 @@ use ditto_chain::Heads;
 use ditto_executor::epochs::{self, Progress, Step};
 use ditto_executor::node::Node;
 use ditto_executor::situation::Situation;
+use ditto_host::terminal::{DIM, GOOD};
 use ditto_tx::Signer;
 use serde_json::json;
 
 use super::entry_point::view;
 use crate::commands::executor::{ExecutorTarget, latest_head};
 use crate::transactions::{Call, Caller, SendFlags, already, block_on, carry_out};
-use ditto_core::terminal::{DIM, GOOD};
 
 /// Blocks within which the node must show a mined call.
 const RESEND_AFTER_BLOCKS: u64 = 4;

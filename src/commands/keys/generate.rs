@@ -6,12 +6,11 @@ use alloy::hex;
 use anstream::println;
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_core::keystore::command::{CostFlag, PasswordFlags};
-use ditto_core::keystore::{self, KeyKind, PasswordError, public_of, seal, write_new};
-use ditto_core::secret::Secret;
+use ditto_host::terminal::{BOLD, DIM, GOOD, WARNING};
+use ditto_keys::keystore::command::{CostFlag, PasswordFlags};
+use ditto_keys::keystore::{self, KeyKind, PasswordError, public_of, seal, write_new};
+use ditto_keys::secret::Secret;
 use serde_json::json;
-
-use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
 
 /// Options of `generate`.
 #[derive(Args)]

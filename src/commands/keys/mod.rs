@@ -8,17 +8,16 @@ mod generate;
 mod register;
 mod registration;
 
-use clap::Subcommand;
-use ditto_core::keystore::command::{self, KeystoreCommand};
-
-pub use crate::transactions::SendFlags;
 pub use active::set_active;
+use clap::Subcommand;
+use ditto_keys::keystore::command::{self, KeystoreCommand};
 pub use generate::{GenerateOptions, generate};
 pub(crate) use register::load as load_controller;
 pub use register::{ControllerOptions, SetSignerOptions, deregister, register, set_signer};
 
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;
+pub use crate::transactions::SendFlags;
 
 /// Subcommands of `keys`.
 #[derive(Subcommand)]

@@ -4,7 +4,7 @@ use alloy::primitives::{Address, Bytes};
 use alloy::sol_types::SolCall;
 use anyhow::Context;
 use clap::Args;
-use ditto_core::address::parse_address;
+use ditto_config::address::parse_address;
 use serde_json::json;
 
 use crate::config::OperatorConfig;

@@ -7,8 +7,8 @@ mod status;
 use alloy::primitives::Address;
 use anyhow::{Context, ensure};
 use clap::{Args, Subcommand};
-use ditto_core::address::parse_address;
-use ditto_core::terminal::WARNING;
+use ditto_config::address::parse_address;
+use ditto_host::terminal::WARNING;
 
 use super::keys::{ControllerOptions, load_controller};
 use crate::config::OperatorConfig;

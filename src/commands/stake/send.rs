@@ -4,7 +4,7 @@ use alloy::primitives::U256;
 use alloy::primitives::utils::format_ether;
 use anstream::println;
 use anyhow::ensure;
-use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
+use ditto_host::terminal::{BOLD, DIM, GOOD, WARNING};
 use ditto_tx::sender::REPLACEMENT_NOTE;
 use serde_json::json;
 

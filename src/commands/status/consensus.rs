@@ -3,6 +3,7 @@
 use alloy::primitives::{Address, U256};
 use anstream::println;
 use ditto_chain::{LATEST, SetError, SetReader};
+use ditto_host::terminal::{BOLD, DIM, WARNING};
 use serde_json::{Value, json};
 
 use super::{ether, flag_row, row};
@@ -13,7 +14,6 @@ use crate::commands::rewards;
 use crate::config::OperatorConfig;
 use crate::keyring::Keys;
 use crate::transactions::ContractView;
-use ditto_core::terminal::{BOLD, DIM, WARNING};
 
 /// The operator's state on the chain.
 pub struct ConsensusStatus {

@@ -11,11 +11,13 @@ use anstream::println;
 use anyhow::anyhow;
 use clap::Args;
 use ditto_chain::{Rpc, Stall, stall};
-use ditto_core::address::parse_address;
-use ditto_core::doctor::ports;
-use ditto_core::exact_ether;
-use ditto_core::telemetry::STARTING;
-use ditto_core::telemetry::status::Status;
+use ditto_config::address::parse_address;
+use ditto_host::Untrusted;
+use ditto_host::terminal::{BOLD, DIM, GOOD, WARNING, hanging, with_causes};
+use ditto_service::doctor::ports;
+use ditto_service::exact_ether;
+use ditto_telemetry::STARTING;
+use ditto_telemetry::status::Status;
 use serde_json::{Value, json};
 
 use super::doctor::membership::{NOT_RUNNING, START};
@@ -23,8 +25,6 @@ use super::executor::{ExecutorTarget, Settings, settings};
 use super::source::Source;
 use crate::config::OperatorConfig;
 use crate::transactions::block_on;
-use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging, with_causes};
-use ditto_system::Untrusted;
 
 /// The hint for when the chain cannot be read.
 const OFFLINE_HINT: &str = "`ditto-operator top` shows a running operator, `ditto-operator doctor` what is wrong";

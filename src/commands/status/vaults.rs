@@ -4,15 +4,15 @@ use alloy::primitives::{Address, U256};
 use anstream::println;
 use chrono::DateTime;
 use ditto_chain::Stall;
-use ditto_core::telemetry::status::ExecutorStatus;
 use ditto_executor::config::ExecutorConfig;
 use ditto_executor::skip_reason::SkipReason;
+use ditto_host::Untrusted;
+use ditto_host::terminal::{BOLD, DIM, WARNING, hanging};
+use ditto_telemetry::status::ExecutorStatus;
 use serde_json::{Value, json};
 
 use super::{ether, flag_row, row};
 use crate::commands::executor::{ExecutorTarget, latest_head};
-use ditto_core::terminal::{BOLD, DIM, WARNING, hanging};
-use ditto_system::Untrusted;
 
 /// The executor's state, from the chain and from the running process.
 pub struct VaultsStatus<'a> {

@@ -96,7 +96,7 @@ async fn a_failed_read_of_earlier_occurrences_affects_only_those() {
 async fn executions_are_not_requested_once_the_slot_is_over() {
     let bench = Bench::new();
     let operator = bench.operator();
-    let counted = || ditto_core::telemetry::measured("ditto_operator_triggers_unknown_total", &[]) as u64;
+    let counted = || ditto_telemetry::measured("ditto_operator_triggers_unknown_total", &[]) as u64;
     let before = counted();
     let mut late = carried(3);
     late[0].evidence = Err(Unknown);

@@ -1,7 +1,7 @@
 //! Compares the scheduler's selection with full evaluation.
 
-use ditto_core::telemetry::measured;
 use ditto_sandbox::{Outcome, ReadRequest, Report};
+use ditto_telemetry::measured;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 

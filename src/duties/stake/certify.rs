@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::Address;
+use ditto_daemon::stage::{Actor, Deadline, Outbox, Outcome};
 use ditto_p2p::{Acceptance, MessageToken, PublishError, Topic, Transport};
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::operators::OperatorSet;
-use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 use ditto_stake::{Certified, Domain, Message, RemoteMessages, Round, Vote, VoteError};
 
 use super::early::{Buffered, EarlyVotes};

@@ -5,13 +5,13 @@ use std::time::Instant;
 
 use alloy::primitives::U256;
 use ditto_chain::Rpc;
-use ditto_runtime::stage::{Actor, Deadline, Outcome};
+use ditto_daemon::stage::{Actor, Deadline, Outcome};
 use ditto_stake::{Certified, explain_error};
+use ditto_tx::sender::Intent;
 use ditto_tx::{Account, Signer};
 
 use super::Report;
 use crate::transactions::ContractView;
-use ditto_tx::sender::Intent;
 
 /// Most messages that wait for their turn. Each is certified again in the next round, so the oldest can go.
 const MAX_WAITING: usize = 16;

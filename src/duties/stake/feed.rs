@@ -1,7 +1,7 @@
 //! Routes gossiped votes to the stage that counts them.
 
+use ditto_daemon::stage::{Deadline, Outbox};
 use ditto_p2p::{Acceptance, MessageToken, PeerId, Transport};
-use ditto_runtime::stage::{Deadline, Outbox};
 use ditto_stake::Vote;
 
 use super::Input;

@@ -34,17 +34,14 @@ mod verdicts;
 
 use std::sync::Arc;
 
-use ditto_chain::Rpc;
-use ditto_protocol::clock::Clock;
-use ditto_runtime::stage::StageConfig;
-use ditto_tx::Account;
-
-use crate::config::StakeConfig;
-
 pub use abstention::Abstention;
 pub use certify::{Certify, Input, Planned};
 pub use commit::{Commit, Due};
 pub use convictions::Convictions;
+use ditto_chain::Rpc;
+use ditto_daemon::stage::StageConfig;
+use ditto_protocol::clock::Clock;
+use ditto_tx::Account;
 pub use earnings::Earnings;
 pub use feed::Feed;
 pub use on_l1::OnL1;
@@ -54,6 +51,8 @@ pub use rounds::{Reader, rounds};
 pub use stakers::Stakers;
 pub use suspensions::Suspensions;
 pub use verdicts::{NoVerdicts, Verdicts};
+
+use crate::config::StakeConfig;
 
 /// Holds a vote on each of a round's messages by every member of a large set. A dropped vote is sent again.
 pub const CERTIFY: StageConfig = StageConfig::waiting(1_024, 1);

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use alloy::primitives::Address;
-use ditto_core::telemetry::status::StakeStatus;
 use ditto_stake::stakers::Funds;
+use ditto_telemetry::status::StakeStatus;
 use metrics::{Unit, counter, describe_counter, describe_gauge, gauge};
 use parking_lot::Mutex;
 
@@ -213,7 +213,7 @@ impl Report {
 
 #[cfg(test)]
 mod tests {
-    use ditto_core::telemetry::measured;
+    use ditto_telemetry::measured;
 
     use super::*;
 

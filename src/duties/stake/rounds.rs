@@ -7,15 +7,16 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, keccak256};
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Heads, Rpc, RpcError, SetReader};
+use ditto_daemon::stage::{Deadline, Outbox};
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::network::NetworkConfig;
-use ditto_runtime::stage::{Deadline, Outbox};
 use ditto_stake::bindings::handler::InternalTaskHandler::oblsCall;
 use ditto_stake::{
     Backing, ChainState, Domain, L1Block, LateJailings, ReadError, add_barred, finalized_at, follows, jailable_keys,
     read_registered,
 };
+use ditto_workflow::slot;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
@@ -23,7 +24,6 @@ use super::convictions::Slashings;
 use super::report::Reading;
 use super::{Abstention, Convictions, Earnings, Input, OnL1, Planned, Report, Stakers, Verdicts};
 use crate::config::StakeConfig;
-use ditto_workflow::slot;
 
 /// Messages are valid until the round's end, and this many seconds more: certificates need their time, too. Nobody
 /// should be able to keep one for long, because powers change.

@@ -69,8 +69,8 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use alloy::primitives::{Address, Bytes};
     use alloy::sol_types::SolValue;
+    use ditto_fixtures::{controller, operator_set};
     use ditto_protocol::verdict::{Reason, Verdict, VerdictVector};
-    use ditto_testing::{controller, operator_set};
     use serde_json::{Value, json};
 
     use super::*;

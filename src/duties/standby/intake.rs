@@ -10,10 +10,10 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use alloy::primitives::Address;
+use ditto_daemon::stage::Deadline;
 use ditto_p2p::{Event, MessageToken, PeerId, Role, Topic, VoteRefusal, VoteReply};
 use ditto_protocol::proposal::BatchId;
 use ditto_protocol::wire::{Vote, encode_batch};
-use ditto_runtime::stage::Deadline;
 use ditto_settlement::governance::Governance;
 use ditto_settlement::submit::rank_among_attesters;
 use tokio::sync::mpsc;

@@ -17,7 +17,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ditto_chain::{ContractsConfig, Heads, Rpc};
-use ditto_core::telemetry::Readiness;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_p2p::{Acceptance, MessageToken, Network, PeerId, PublishError, SendError, Topic, Transport, VoteReceipt};
 use ditto_protocol::clock::SlotClock;
@@ -32,14 +31,14 @@ use ditto_settlement::governance::Governance;
 use ditto_settlement::report::Report;
 use ditto_settlement::service::{Checks, Service, ServiceError};
 use ditto_settlement::submit::RightOfWay;
+use ditto_telemetry::Readiness;
 use ditto_tx::{Account, Signer};
 use futures::future::BoxFuture;
+pub use intake::{Feed, Heard};
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
-
-pub use intake::{Feed, Heard};
 
 /// Most of our own requests for votes that wait for the judge.
 const QUESTIONS_CAPACITY: usize = 64;

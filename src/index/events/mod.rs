@@ -18,6 +18,7 @@ mod watches;
 use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
+use backfill::Backfill;
 use ditto_chain::{Batcher, LogEntry, RpcError, has_pruned_logs, is_filters_fault, page_blocks};
 use ditto_evaluator::Position;
 use ditto_protocol::proposal::Pin;
@@ -25,17 +26,16 @@ use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::{Event, LOG_RANGE_BLOCKS, next_run};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::EventFilter;
+use known::{KnownEvents, event};
+use own_search::OwnSearch;
 use parking_lot::{Mutex, MutexGuard};
+use store::EventStore;
 use tokio::sync::Notify;
 use tokio::task::JoinSet;
+use watches::{SHORT_BLOCKS, Watches};
 
 use super::blocks::REORG_DEPTH;
 use super::executions::IndexOptions;
-use backfill::Backfill;
-use known::{KnownEvents, event};
-use own_search::OwnSearch;
-use store::EventStore;
-use watches::{SHORT_BLOCKS, Watches};
 
 /// Blocks between two rereads of all recent blocks. Groups that are too large for a filter are left out, because their
 /// answers would be too.
@@ -201,7 +201,7 @@ impl EventIndex {
 
     /// The tip that a restart would continue from.
     #[cfg(test)]
-    pub(crate) fn stored_tip(chain: u64, writer: ditto_runtime::store::Writer) -> Option<BlockNumHash> {
+    pub(crate) fn stored_tip(chain: u64, writer: ditto_daemon::store::Writer) -> Option<BlockNumHash> {
         EventStore::load(chain, writer).1.tip
     }
 

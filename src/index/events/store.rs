@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256};
-use ditto_runtime::store::{ReadTransaction, ReadableTable, TableDefinition, Writer, redb};
+use ditto_daemon::store::{ReadTransaction, ReadableTable, TableDefinition, Writer, redb};
 use ditto_workflow::registry::triggers::EventFilter;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};

@@ -24,24 +24,17 @@ use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, U256};
+use bitmap::Bitmap;
+pub(crate) use bitmap::{BitmapRange, SPENT};
 use ditto_chain::bindings::EntryPoint::getNonceCall;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::predecessorCall;
 use ditto_chain::{Batcher, ContractsConfig, RpcError, is_throttled, routine_calls};
+use ditto_daemon::store::Writer;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{Region, WorkflowId};
 use ditto_protocol::userop::{Sequences, nonce_keys, nonce_slot};
-use ditto_runtime::store::Writer;
 use ditto_workflow::registry::{Publication, Workflow};
-use tokio::sync::{OnceCell, watch};
-use tokio_util::task::AbortOnDropHandle;
-
-use super::{SETTLED_SECONDS, Unknown};
-use crate::observe::failures::Failures;
-use crate::slot_state::context::SlotContext;
-use crate::slot_state::derived::LastPart;
-use bitmap::Bitmap;
-pub(crate) use bitmap::{BitmapRange, SPENT};
 use early_nonces::EarlyNonces;
 use follower::{Follower, LANES};
 use index::Index;
@@ -49,7 +42,14 @@ use records::{Executed, Key, Record, Records, Source};
 pub(crate) use store::open_index;
 pub(crate) use tail::Needs;
 use tail::{Lane, Tails, WORD_SLOTS};
+use tokio::sync::{OnceCell, watch};
+use tokio_util::task::AbortOnDropHandle;
 use trailers::Trailers;
+
+use super::{SETTLED_SECONDS, Unknown};
+use crate::observe::failures::Failures;
+use crate::slot_state::context::SlotContext;
+use crate::slot_state::derived::LastPart;
 
 /// A check waits for the follower during this part of a slot. Reading the bitmap usually takes longer.
 const WAIT_PERCENT: u64 = 50;

@@ -7,9 +7,9 @@ use std::num::NonZeroUsize;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::Address;
+use ditto_daemon::store::{ReadTransaction, ReadableTable, TableDefinition, Writer, redb};
 pub(super) use ditto_evaluator::{Executed, Execution};
 use ditto_protocol::task::{Region, Share, WorkflowId};
-use ditto_runtime::store::{ReadTransaction, ReadableTable, TableDefinition, Writer, redb};
 use lru::LruCache;
 use parking_lot::Mutex;
 
@@ -192,7 +192,7 @@ fn read(tx: &ReadTransaction) -> Result<(Cache, Option<BlockNumHash>), redb::Err
 
 #[cfg(test)]
 mod tests {
-    use ditto_testing::stores::{assert_reads_released, read_released};
+    use ditto_fixtures::stores::{assert_reads_released, read_released};
     use proptest::prelude::*;
 
     use super::*;

@@ -16,8 +16,8 @@
 use std::path::Path;
 
 use ditto_chain::ContractsConfig;
+use ditto_daemon::store::{StoreIdentity, Writer};
 use ditto_protocol::network::NetworkConfig;
-use ditto_runtime::store::{StoreIdentity, Writer};
 
 const SCHEMA: u32 = 1;
 

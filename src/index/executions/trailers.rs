@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256};
+use ditto_daemon::cache::Cache;
+use ditto_daemon::store::{ReadableTable, TableDefinition, WriteTransaction, Writer, redb};
 use ditto_evaluator::Trailer;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, WorkflowId};
-use ditto_runtime::cache::Cache;
-use ditto_runtime::store::{ReadableTable, TableDefinition, WriteTransaction, Writer, redb};
 
 use crate::index::write_behind::WriteBehind;
 
@@ -99,7 +99,7 @@ fn write(tx: &WriteTransaction, trailers: &[(Key, Logged)]) -> Result<(), redb::
 
 #[cfg(test)]
 mod tests {
-    use ditto_testing::stores::assert_reads_released;
+    use ditto_fixtures::stores::assert_reads_released;
 
     use super::*;
 

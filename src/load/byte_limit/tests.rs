@@ -18,7 +18,7 @@ fn base() -> NetworkConfig {
 
 /// A task with about this many bytes that do not compress.
 fn task(workflow: u64, bytes: usize, proposed: u64) -> Task {
-    let mut task = ditto_testing::task(workflow, 1);
+    let mut task = ditto_fixtures::task(workflow, 1);
     let words = (0..bytes / 32).map(|index| keccak256(index.to_be_bytes()));
     task.op.call_data = words.flat_map(|word| word.0).collect();
     task.terms.valid_after = proposed;

@@ -104,9 +104,8 @@ async fn a_late_run_of_an_earlier_slot_begins_if_it_need_not_wait() {
 #[tokio::test]
 #[test_fork::fork]
 async fn a_slot_that_defers_runs_names_the_resource() {
-    let counted = |resource| {
-        ditto_core::telemetry::measured("ditto_operator_limited_slots_total", &[("resource", resource)]) as u64
-    };
+    let counted =
+        |resource| ditto_telemetry::measured("ditto_operator_limited_slots_total", &[("resource", resource)]) as u64;
     assert_eq!(counted("processor"), 0);
     let load = LoadControl::with_permits(512, SLOT);
     assert!(!load.has_recently_deferred());
@@ -122,7 +121,7 @@ async fn a_slot_that_defers_runs_names_the_resource() {
 #[tokio::test]
 #[test_fork::fork]
 async fn the_quota_is_what_an_overloaded_operator_completed_in_the_previous_slot() {
-    let quota = || ditto_core::telemetry::measured("ditto_operator_quota", &[]) as usize;
+    let quota = || ditto_telemetry::measured("ditto_operator_quota", &[]) as usize;
     assert_eq!(quota(), 0);
     for (is_overloaded, expected) in [(true, 4), (false, 0)] {
         let load = LoadControl::with_permits(4, SLOT);

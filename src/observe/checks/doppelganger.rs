@@ -10,11 +10,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ditto_core::telemetry::Check;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_p2p::{PeerInfo, Role};
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::{Slot, SlotClock};
+use ditto_telemetry::Check;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
@@ -91,12 +91,13 @@ fn find<'a>(peers: &'a [PeerInfo], sets: &AcceptedSets, key: &PublicKey) -> Opti
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
-    use super::*;
     use alloy::primitives::{Address, B256};
+    use ditto_daemon::store::WriterConfig;
     use ditto_p2p::PeerId;
     use ditto_protocol::bls::SecretKey;
     use ditto_protocol::operators::{Member, OperatorSet};
-    use ditto_runtime::store::WriterConfig;
+
+    use super::*;
 
     fn key(n: u8) -> PublicKey {
         SecretKey::derive(&[n; 32]).unwrap().public()
@@ -108,11 +109,11 @@ mod tests {
 
     /// The first slot that is open for signatures, for an operator that has just got its first peer in slot 100.
     async fn opens(journal: Journal) -> Slot {
-        let at = ditto_testing::middle_of(100) + 1_000;
-        let clock = SlotClock::new(ditto_testing::network().schedule(), ditto_testing::ManualClock::at(at));
+        let at = ditto_fixtures::middle_of(100) + 1_000;
+        let clock = SlotClock::new(ditto_fixtures::network().schedule(), ditto_fixtures::ManualClock::at(at));
         let (_here, neighbour) = watch::channel(Neighbour::None);
         let (_there, peers) = watch::channel(Arc::from([peer(Role::Aggregator([2; 20]))]));
-        let (sets, check) = (AcceptedSets::new(), ditto_core::telemetry::Readiness::new().check("alone"));
+        let (sets, check) = (AcceptedSets::new(), ditto_telemetry::Readiness::new().check("alone"));
         let watching =
             super::watch((neighbour, peers), sets, key(1), journal.clone(), clock, check, CancellationToken::new());
         assert!(futures::poll!(std::pin::pin!(watching)).is_pending());
@@ -137,18 +138,18 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_known_copy_counts_until_the_aggregator_shows_that_it_has_ended() {
         let directory = tempfile::tempdir().unwrap();
-        let own = ditto_testing::secret(0).public();
+        let own = ditto_fixtures::secret(0).public();
         let identity = Journal::identity("test", 1, &own);
         Journal::init(directory.path(), &identity, 0).unwrap();
         let journal = Journal::open(directory.path(), &identity, &WriterConfig::default(), 1).unwrap();
-        let time = ditto_testing::ManualClock::at(ditto_testing::middle_of(90));
-        let clock = SlotClock::new(ditto_testing::network().schedule(), time.clone());
+        let time = ditto_fixtures::ManualClock::at(ditto_fixtures::middle_of(90));
+        let clock = SlotClock::new(ditto_fixtures::network().schedule(), time.clone());
         let sets = AcceptedSets::new();
-        sets.replace(vec![Arc::new(ditto_testing::operator_set(&[1, 1]))]);
-        let readiness = ditto_core::telemetry::Readiness::new();
+        sets.replace(vec![Arc::new(ditto_fixtures::operator_set(&[1, 1]))]);
+        let readiness = ditto_telemetry::Readiness::new();
         let aggregator = peer(Role::Aggregator([2; 20]));
-        let copy = peer(Role::Operator(ditto_testing::controller(0).into_array()));
-        let other = peer(Role::Operator(ditto_testing::controller(1).into_array()));
+        let copy = peer(Role::Operator(ditto_fixtures::controller(0).into_array()));
+        let other = peer(Role::Operator(ditto_fixtures::controller(1).into_array()));
         let (_here, neighbour) = watch::channel(Neighbour::None);
         let (connected, peers) = watch::channel(Arc::from([aggregator.clone()]));
         let check = readiness.check("alone");
@@ -162,7 +163,7 @@ mod tests {
             CancellationToken::new(),
         ));
         tokio::time::sleep(2 * CHECK_INTERVAL).await;
-        time.set(ditto_testing::middle_of(100) + 1_000);
+        time.set(ditto_fixtures::middle_of(100) + 1_000);
 
         for (peers, is_alone, opens) in
             [(vec![aggregator.clone(), copy], false, 102), (vec![other], false, 102), (vec![aggregator], true, 103)]

@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use ditto_core::doctor::chain::Chains;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::{NetworkConfig, announced_chains};
+use ditto_service::doctor::chain::Chains;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct MissingChain {
@@ -52,7 +52,7 @@ mod tests {
 
     #[test]
     fn a_missing_chain_costs_votes_from_its_slot_on() {
-        let network = ditto_testing::network();
+        let network = ditto_fixtures::network();
         adopt_founding_chains(&network, [77].into());
         let addition = Change { chains: [(88, ChainChange { pin_lag_seconds: 3 })].into(), ..Change::default() };
         network.adopt_changes([(100, addition)].into());

@@ -197,7 +197,7 @@ mod tests {
     /// not advance it while a blocking task runs.
     fn hold_clock() -> std::sync::mpsc::Sender<()> {
         let (guard, dropped) = std::sync::mpsc::channel();
-        tokio::task::spawn_blocking(move || dropped.recv_timeout(ditto_testing::PATIENCE));
+        tokio::task::spawn_blocking(move || dropped.recv_timeout(ditto_fixtures::PATIENCE));
         guard
     }
 

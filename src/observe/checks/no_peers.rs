@@ -4,8 +4,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ditto_core::doctor::network::{Compared, Contract, describe_unconfirmed, in_words, remedy};
 use ditto_p2p::{OthersRules, PeerInfo};
+use ditto_service::doctor::network::{Compared, Contract, describe_unconfirmed, in_words, remedy};
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
@@ -84,7 +84,7 @@ fn reason(compared: &Compared) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use ditto_core::config::Difference;
+    use ditto_config::Difference;
     use serde_json::json;
 
     use super::*;

@@ -4,13 +4,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ditto_core::doctor::ports::NOT_IN_THE_SET;
-use ditto_core::telemetry::Check;
+use ditto_daemon::{Condition, Wait};
 use ditto_p2p::admission::AcceptedSets;
 use ditto_p2p::{Network, PeerInfo, Role};
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::operators::OperatorSet;
-use ditto_runtime::{Condition, Wait};
+use ditto_service::doctor::ports::NOT_IN_THE_SET;
+use ditto_telemetry::Check;
 use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
@@ -102,8 +102,8 @@ fn condition(power: Option<u128>, peers: &[PeerInfo], rule_mismatch: Option<&str
 mod tests {
     use std::assert_matches;
 
+    use ditto_fixtures::{controller, operator_set, secret};
     use ditto_p2p::{Multiaddr, PeerId};
-    use ditto_testing::{controller, operator_set, secret};
 
     use super::*;
 

@@ -7,12 +7,12 @@
 use std::sync::Arc;
 
 use alloy::primitives::Address;
+use ditto_announcement::{Announcement, AnnouncementError, Follower};
 use ditto_chain::{Heads, Rpc};
-use ditto_core::config::Difference;
-use ditto_core::doctor::network::{Compared, consequence, in_words, remedy};
-use ditto_core::onchain_config::{Announcement, AnnouncementError, Follower};
-use ditto_core::telemetry::Check;
+use ditto_config::Difference;
 use ditto_protocol::network::{announced_chains, reads_chain};
+use ditto_service::doctor::network::{Compared, consequence, in_words, remedy};
+use ditto_telemetry::Check;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
@@ -48,8 +48,7 @@ impl Rules {
             check: self.announcement.clone(),
         };
         let state_dir = self.config.state_dir.clone();
-        ditto_core::onchain_config::follow_for_signing(follower, &state_dir, move |read| self.compare(read), stop)
-            .await;
+        ditto_announcement::follow_for_signing(follower, &state_dir, move |read| self.compare(read), stop).await;
     }
 
     fn compare(&self, announcement: Result<&Announcement, &AnnouncementError>) {

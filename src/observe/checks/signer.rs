@@ -5,9 +5,9 @@
 use std::time::Duration;
 
 use alloy::primitives::Address;
-use ditto_core::telemetry::Check;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_protocol::bls::PublicKey;
+use ditto_telemetry::Check;
 use tokio_util::sync::CancellationToken;
 
 /// Pause between two checks: sets change rarely.

@@ -4,9 +4,9 @@
 use std::time::Duration;
 
 use chrono::DateTime;
-use ditto_core::telemetry::Check;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_protocol::bls::PublicKey;
+use ditto_telemetry::Check;
 use tokio_util::sync::CancellationToken;
 
 /// Interval between two checks: a suspension lasts for many slots.
@@ -44,7 +44,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use std::sync::Arc;
 
-    use ditto_testing::{controller, operator_set, secret};
+    use ditto_fixtures::{controller, operator_set, secret};
 
     use super::*;
 

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ditto_core::telemetry::{Check, Readiness};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::committee::Eligibility;
+use ditto_telemetry::{Check, Readiness};
 
 use crate::config::OperatorConfig;
 use crate::observe::slot_stats::SlotStats;

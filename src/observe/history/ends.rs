@@ -155,7 +155,7 @@ mod tests {
         let url = format!("http://{}", listener.local_addr().unwrap());
         tokio::spawn(async move { axum::serve(listener, Router::new().route("/", post(answer))).await });
         let mut config = ChainConfig::new(vec![url.into()]);
-        config.timeout_ms = ditto_testing::PATIENCE_MS;
+        config.timeout_ms = ditto_fixtures::PATIENCE_MS;
         (Arc::new(Rpc::new(1, &config).unwrap()), asked)
     }
 

@@ -15,14 +15,13 @@ use std::thread::{self, Thread};
 use std::time::Duration;
 
 use crossbeam_channel::{Receiver, RecvTimeoutError, Sender, bounded};
+use ditto_daemon::owner;
 use ditto_protocol::clock::{Clock, Slot, SystemClock};
 use ditto_protocol::task::Occurrence;
-use ditto_runtime::owner;
-use serde::{Deserialize, Serialize};
-
 pub use ditto_workflow::history::{Event, Line, recent};
 use ends::OpenSlots;
 pub use recent::Recent;
+use serde::{Deserialize, Serialize};
 pub use trace::{is_ended, trace};
 
 /// Most lines that wait for the disk: some slots of a thousand workflows.

@@ -22,7 +22,7 @@ fn in_dir(dir: &Path, max_bytes: u64) -> Files {
 /// Waits for the writer's thread.
 #[track_caller]
 fn wait_until(holds: impl Fn() -> bool) {
-    let limit = std::time::Instant::now() + ditto_testing::PATIENCE;
+    let limit = std::time::Instant::now() + ditto_fixtures::PATIENCE;
     while !holds() {
         assert!(std::time::Instant::now() < limit, "the condition never holds");
         std::thread::sleep(Duration::from_millis(10));
@@ -114,7 +114,7 @@ fn torn_and_foreign_lines_are_skipped() {
 
 #[test_fork::test]
 fn write_failures_are_counted_and_not_fatal() {
-    let dropped = || ditto_core::telemetry::measured("ditto_operator_history_dropped_total", &[]);
+    let dropped = || ditto_telemetry::measured("ditto_operator_history_dropped_total", &[]);
     let before = dropped();
     let dir = tempfile::tempdir().unwrap();
     let history = History::start(dir.path(), HistoryConfig::default()).unwrap();

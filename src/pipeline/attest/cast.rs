@@ -9,8 +9,8 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use ditto_daemon::stage::{Deadline, Handler, Outcome};
 use ditto_p2p::{PublishError, SendError, Topic, Transport, VoteRefusal};
-use ditto_runtime::stage::{Deadline, Handler, Outcome};
 
 use super::resend::Sent;
 use crate::duties::standby::Feed;
@@ -96,11 +96,12 @@ mod tests {
     use std::sync::Mutex;
     use std::time::Instant;
 
+    use ditto_p2p::{Acceptance, MessageToken, PeerId, VoteReceipt};
+    use ditto_telemetry::measured;
+    use futures::future::BoxFuture;
+
     use super::*;
     use crate::pipeline::attest::ballot;
-    use ditto_core::telemetry::measured;
-    use ditto_p2p::{Acceptance, MessageToken, PeerId, VoteReceipt};
-    use futures::future::BoxFuture;
 
     /// Scripted results of direct sends and of gossip; the last one repeats.
     struct ScriptedTransport {

@@ -76,12 +76,13 @@ fn compare(task: &Task, hash: B256, result: Option<&LocalResult>, planned: bool)
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use alloy::primitives::{Address, U256};
     use ditto_protocol::CertificateCost;
     use ditto_protocol::evidence::{Observation, Observed};
     use ditto_protocol::terms::Terms;
     use ditto_protocol::userop::nonce_keys;
+
+    use super::*;
 
     fn observation() -> Observation {
         Observation {
@@ -95,7 +96,7 @@ mod tests {
     }
 
     fn task() -> Task {
-        Task { evidence: vec![observation()], ..ditto_testing::task(1, 2) }
+        Task { evidence: vec![observation()], ..ditto_fixtures::task(1, 2) }
     }
 
     #[test]

@@ -16,7 +16,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256};
-use ditto_core::telemetry::spans;
+use ditto_daemon::stage::{Actor, Deadline, Outbox, Outcome};
 use ditto_p2p::{Acceptance, MessageToken, Transport};
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::committee::Eligibility;
@@ -27,8 +27,8 @@ use ditto_protocol::proposal::{BatchId, ProposedBatch};
 use ditto_protocol::task::{Occurrence, Task, TaskHashes};
 use ditto_protocol::verdict::{Verdict, VerdictVector};
 use ditto_protocol::wire::Split;
-use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 use ditto_settlement::evidence::Store;
+use ditto_telemetry::spans;
 use tracing::Instrument;
 
 use self::screening::ReceivedProposal;

@@ -22,7 +22,6 @@ use std::time::Duration;
 use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::{Head, Heads, Rpc, RpcError, routine_calls};
-use ditto_core::telemetry::spans;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_p2p::{PublishError, Topic, Transport};
 use ditto_protocol::clock::{Slot, SlotSchedule};
@@ -30,6 +29,7 @@ use ditto_protocol::proposal::BatchId;
 use ditto_protocol::verdict::Verdict;
 use ditto_settlement::batch::AccountNonce;
 use ditto_settlement::submit::ContractDeadline;
+use ditto_telemetry::spans;
 use futures::future::join_all;
 use tokio_util::sync::CancellationToken;
 use tracing::Instrument;
@@ -237,25 +237,26 @@ fn is_finished(ballot: &Ballot, finished: &HashSet<B256>) -> bool {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
-    use super::*;
-    use crate::load::control::Deferral;
     use std::sync::Mutex;
     use std::time::Instant;
 
-    use crate::pipeline::attest::ballot;
     use ditto_chain::ChainConfig;
+    use ditto_daemon::stage::Deadline;
     use ditto_p2p::{Acceptance, MessageToken, PeerId, SendError, VoteReceipt, VoteRefusal};
     use ditto_protocol::bls::SecretKey;
     use ditto_protocol::operators::{Member, OperatorSet};
     use ditto_protocol::proposal::ProposedBatch;
     use ditto_protocol::task::Task;
     use ditto_protocol::verdict::VerdictVector;
-    use ditto_runtime::stage::Deadline;
     use futures::future::BoxFuture;
+
+    use super::*;
+    use crate::load::control::Deferral;
+    use crate::pipeline::attest::ballot;
 
     #[test]
     fn a_late_vote_waits_for_a_later_block_while_standbys_have_time() {
-        let mut task = ditto_testing::task(1, 7);
+        let mut task = ditto_fixtures::task(1, 7);
         task.terms.valid_until = 10_000;
         let plain = Arc::into_inner(ballot(7, vec![1])).unwrap();
         let batch = Arc::new(ProposedBatch { tasks: vec![task], ..(*plain.batch).clone() });
@@ -396,7 +397,7 @@ mod tests {
     #[test]
     fn operations_of_other_slots_with_a_used_nonce_are_finished_too() {
         let operation = |nonce: u64, calls: u8| {
-            let mut task = ditto_testing::task(1, 7);
+            let mut task = ditto_fixtures::task(1, 7);
             (task.op.nonce, task.op.call_data) = (U256::from(nonce), vec![calls].into());
             task
         };

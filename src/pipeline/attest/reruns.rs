@@ -3,9 +3,9 @@
 use std::collections::HashMap;
 
 use alloy::primitives::Address;
+use ditto_daemon::stage::Outbox;
 use ditto_protocol::proposal::ProposedBatch;
 use ditto_protocol::task::Occurrence;
-use ditto_runtime::stage::Outbox;
 
 use crate::pipeline::messages::{Due, ValueInput};
 

@@ -8,9 +8,9 @@ use std::collections::{HashSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
+use ditto_daemon::stage::Deadline;
 use ditto_p2p::{SendError, Transport};
 use ditto_protocol::clock::Slot;
-use ditto_runtime::stage::Deadline;
 use futures::StreamExt;
 use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
@@ -136,10 +136,11 @@ async fn resend_to(sent: &Sent, transport: &dyn Transport, collector: [u8; 20]) 
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
-    use super::*;
-    use ditto_p2p::{Acceptance, MessageToken, PeerId, PublishError, Topic, VoteReceipt};
     use std::time::{Duration, Instant};
 
+    use ditto_p2p::{Acceptance, MessageToken, PeerId, PublishError, Topic, VoteReceipt};
+
+    use super::*;
     use crate::pipeline::attest::ballot;
 
     /// A collector that records votes, but never answers this one.
@@ -166,7 +167,7 @@ mod tests {
     #[tokio::test]
     #[test_fork::fork]
     async fn a_connecting_collector_gets_the_open_votes_up_to_the_limit() {
-        let resent = || ditto_core::telemetry::measured("ditto_operator_votes_resent_total", &[]);
+        let resent = || ditto_telemetry::measured("ditto_operator_votes_resent_total", &[]);
         let before = resent();
         let (sent, heard) = (Sent::default(), Arc::new(RecordingTransport::default()));
         let soon = Deadline::at(Instant::now() + Duration::from_secs(600));
@@ -196,7 +197,7 @@ mod tests {
         arrived.send([7; 20]).await.unwrap();
         let serving = tokio::spawn(resend(sent, heard.clone(), arrivals, stop.clone()));
         let served = || heard.0.lock().iter().filter(|(to, _)| *to != MUTE).count();
-        let patience = Instant::now() + ditto_testing::PATIENCE;
+        let patience = Instant::now() + ditto_fixtures::PATIENCE;
         while served() < 3 {
             assert!(Instant::now() < patience, "{} votes reached the second", served());
             tokio::task::yield_now().await;

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+use ditto_daemon::stage::{Deadline, Outbox, Outcome, Work};
 use ditto_protocol::bls::{Bls12381, Purpose, Scheme, SecretKey};
 use ditto_protocol::committee::Eligibility;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::verdict::Verdict;
 use ditto_protocol::wire::Vote;
-use ditto_runtime::stage::{Deadline, Outbox, Outcome, Work};
 
 use super::cast::missed;
 use crate::observe::history::Event;

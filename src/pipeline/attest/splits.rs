@@ -98,7 +98,7 @@ mod tests {
         context.head.base_fee = base_fee_gwei * 1_000_000_000;
         let id = |index: usize| BatchId { proposal: B256::ZERO, index: index as u16 };
         let task = |tip: &u128| {
-            let mut task = ditto_testing::task(1, 1);
+            let mut task = ditto_fixtures::task(1, 1);
             task.op.max_priority_fee = *tip;
             task
         };

@@ -5,12 +5,12 @@ use std::sync::Arc;
 use alloy::primitives::{B256, keccak256};
 use alloy::sol_types::{Revert, SolError};
 use ditto_chain::{Batcher, ContractsConfig};
+use ditto_daemon::cache::Cache;
+use ditto_daemon::stage::{Deadline, Handler, Outcome};
 use ditto_evaluator::{Built, Evaluation, Ran, Refusal};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{ProofOfTask, WorkflowId};
-use ditto_runtime::cache::Cache;
-use ditto_runtime::stage::{Deadline, Handler, Outcome};
 use ditto_workflow::dry_run::DryRuns;
 
 use super::at_pin::Policies;

@@ -3,16 +3,16 @@ use std::time::Duration;
 
 use alloy::primitives::Address;
 use ditto_chain::{ChainConfig, Rpc};
+use ditto_daemon::stage::{Pipeline, StageConfig};
 use ditto_protocol::task::Occurrence;
-use ditto_runtime::stage::{Pipeline, StageConfig};
 use ditto_sandbox::Call;
+use ditto_workflow::dry_run::with_margin;
+use ditto_workflow::registry::Workflow;
 use serde_json::json;
 
 use super::*;
 use crate::pipeline::messages::{Events, SlotContext};
 use crate::pipeline::script::NoScripts;
-use ditto_workflow::dry_run::with_margin;
-use ditto_workflow::registry::Workflow;
 
 #[test]
 fn the_margin_is_a_quarter_and_a_floor_rounded_up() {
@@ -72,7 +72,7 @@ async fn a_node_that_never_answers_does_not_hold_up_the_next_slot() {
         abstain: AbstainConfig::default(),
         finish: Finish { in_flight: Arc::default(), stats: Arc::default(), propose, judge: judge.clone() },
     };
-    let handled = tokio::time::timeout(ditto_testing::PATIENCE, build.handle(simulated(), Deadline::none())).await;
+    let handled = tokio::time::timeout(ditto_fixtures::PATIENCE, build.handle(simulated(), Deadline::none())).await;
     assert_eq!(handled, Ok("trouble"));
     assert_eq!(judge.depth(), 1, "the judge stage gets the finding");
 }

@@ -8,8 +8,8 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use ditto_daemon::stage::Deadline;
 use ditto_protocol::clock::Slot;
-use ditto_runtime::stage::Deadline;
 use ditto_workflow::slot::begins;
 use tokio_util::sync::CancellationToken;
 

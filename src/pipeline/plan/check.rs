@@ -12,9 +12,9 @@
 use std::collections::{BTreeMap, HashSet};
 use std::time::Duration;
 
+use ditto_daemon::stage::Deadline;
 use ditto_protocol::committee::Eligibility;
 use ditto_protocol::task::Occurrence;
-use ditto_runtime::stage::Deadline;
 use futures::stream::{self, BoxStream};
 use futures::{Stream, StreamExt};
 
@@ -148,7 +148,8 @@ impl Plan {
                     Err(Ending::Deferred(Deferral::NoTime))
                 }
             },
-            Err(_) if origin == Origin::Proposed && self.has_passed(context) => {
+            Err(why) if origin == Origin::Proposed && self.has_passed(context) => {
+                tracing::debug!(slot = context.slot, occurrence = %check.occurrence, ?why, "a proposed run seems not to be due");
                 Err(Ending::Result(LocalResult::Trouble(Trouble::Trigger)))
             }
             Err(why) => Err(Ending::NotDue(why)),

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use ditto_core::telemetry::spans;
+use ditto_telemetry::spans;
 use ditto_workflow::registry::Workflow;
 use futures::future::join;
 use tokio_util::sync::CancellationToken;

@@ -93,7 +93,7 @@ impl Ahead {
 #[allow(clippy::unwrap_used)]
 mod tests {
     use alloy::primitives::B256;
-    use ditto_core::telemetry::measured;
+    use ditto_telemetry::measured;
 
     use super::*;
 

@@ -35,14 +35,11 @@ mod sponsored;
 mod stage;
 mod waiting;
 
-use ditto_protocol::clock::{Slot, SlotClock};
-use ditto_runtime::stage::{Deadline, Outbox, Refused};
-use ditto_workflow::slot::begins;
-use tokio_util::sync::CancellationToken;
-
-pub(crate) use crate::scheduler::Scheduler;
 pub(crate) use ahead::plan_ahead;
 pub(crate) use dispatch::begin_runs;
+use ditto_daemon::stage::{Deadline, Outbox, Refused};
+use ditto_protocol::clock::{Slot, SlotClock};
+use ditto_workflow::slot::begins;
 pub(crate) use early::Ahead;
 pub(crate) use list::find_runs;
 pub(crate) use open::Opener;
@@ -50,6 +47,9 @@ pub(crate) use proposed::{PROPOSED_QUEUE, evaluate_proposed};
 pub(crate) use report::report_runs;
 pub use stage::Checks;
 pub(crate) use stage::{Begun, Delegation, Plan, QueuedSlot};
+use tokio_util::sync::CancellationToken;
+
+pub(crate) use crate::scheduler::Scheduler;
 
 /// Emits every slot at its start, beginning with the next one. A slot is missed if the stage's queue has no room for it
 /// within `last_plan_ms` of its start. If a clock that was ahead is corrected, the slots follow it back.
@@ -92,9 +92,9 @@ mod tests {
     use std::sync::{Arc, Mutex};
     use std::time::Duration;
 
-    use ditto_core::telemetry::measured;
+    use ditto_daemon::stage::{Handler, Outcome, Pipeline, StageConfig};
     use ditto_protocol::clock::{Clock, SlotSchedule};
-    use ditto_runtime::stage::{Handler, Outcome, Pipeline, StageConfig};
+    use ditto_telemetry::measured;
     use tokio::sync::mpsc;
 
     use super::*;

@@ -9,6 +9,7 @@ use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::{
     ChainConfig, ContractsConfig, Head, Heads, RpcError, SetError, SetReader, routine_call, slot_opens, task_rule,
 };
+use ditto_daemon::stage::{Deadline, Outcome};
 use ditto_p2p::admission::AcceptedSets;
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::{Slot, SlotClock};
@@ -21,7 +22,6 @@ use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_protocol::proposed_pins;
 use ditto_protocol::quorum::TaskRule;
 use ditto_protocol::terms::Terms;
-use ditto_runtime::stage::{Deadline, Outcome};
 use ditto_workflow::reads::ReadCache;
 use ditto_workflow::slot::Chains;
 use tokio::sync::Notify;

@@ -9,10 +9,10 @@
 use std::time::Duration;
 
 use ditto_chain::{Head, Heads, Rpc, unconfirmed_pin};
+use ditto_daemon::stage::Deadline;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::{knows_rules, reads_chain};
 use ditto_protocol::proposal::Pin;
-use ditto_runtime::stage::Deadline;
 
 use super::open::{NoPlan, Opener};
 use crate::load::backlog::Backlog;

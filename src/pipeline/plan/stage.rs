@@ -7,14 +7,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ditto_chain::{Batcher, ContractsConfig, Head, RpcError, in_shared_requests};
-use ditto_core::telemetry::Check;
+use ditto_daemon::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::committee::Eligibility;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::edition::OutsideEdition;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::Pin;
-use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
+use ditto_telemetry::Check;
 use ditto_workflow::dry_run::DryRuns;
 use ditto_workflow::registry::{Codes, Registry, Workflow};
 use futures::FutureExt;

@@ -8,17 +8,17 @@ use std::sync::Mutex;
 
 use alloy::primitives::Address;
 use ditto_chain::Head;
+use ditto_daemon::stage::{Inbox, Pipeline, StageConfig};
+use ditto_daemon::store::WriterConfig;
+use ditto_fixtures::ManualClock;
 use ditto_p2p::{Acceptance, MessageToken, PeerId, SendError, VoteReceipt};
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::proposal::{MAX_BATCHES, Pin, hash_pins};
 use ditto_protocol::terms::Terms;
-use ditto_runtime::stage::{Inbox, Pipeline, StageConfig};
-use ditto_runtime::store::WriterConfig;
-use ditto_testing::ManualClock;
+use ditto_workflow::reads::SlotReads;
 use futures::future::BoxFuture;
 
 use super::*;
-use ditto_workflow::reads::SlotReads;
 
 const SLOT: Slot = 10;
 /// A slot here has a thousand seconds, and a rank's delay is a hundred, so that the test ends in time on any
@@ -58,7 +58,7 @@ struct Bench {
 }
 
 fn task(workflow: u64) -> Task {
-    ditto_testing::task(workflow, SLOT)
+    ditto_fixtures::task(workflow, SLOT)
 }
 
 /// A different operation for the same occurrence.

@@ -25,8 +25,8 @@ use axum::extract::{DefaultBodyLimit, Path, State};
 use axum::http::StatusCode;
 use axum::routing::get;
 use axum::{Json, Router};
+use ditto_daemon::stage::{Deadline, Outbox};
 use ditto_protocol::task::MAX_INPUT_BYTES;
-use ditto_runtime::stage::{Deadline, Outbox};
 use ditto_workflow::feeds::Held;
 use tokio::sync::{Semaphore, oneshot};
 

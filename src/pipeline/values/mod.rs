@@ -8,13 +8,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes};
+use ditto_daemon::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_p2p::{Acceptance, Topic, Transport};
-use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
+pub use http::Deliveries;
 use tokio_util::sync::CancellationToken;
 
 use crate::feeds::{Added, Feeds, FeedsFile, Refusal};
 use crate::pipeline::messages::{Due, JudgeInput, ValueInput};
-pub use http::Deliveries;
 
 /// The feeds stage.
 pub struct Verify {

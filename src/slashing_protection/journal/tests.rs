@@ -2,9 +2,9 @@
 
 use std::assert_matches;
 
+use ditto_fixtures::stores::assert_reads_released;
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::verdict::Reason;
-use ditto_testing::stores::assert_reads_released;
 use proptest::prelude::*;
 
 use super::*;
@@ -55,7 +55,7 @@ fn say(journal: &Journal, operation: u8, verdict: Verdict) -> Verdict {
 
 #[test_fork::test]
 fn signed_verdicts_bind_after_a_restart() {
-    let avoided = || ditto_core::telemetry::measured("ditto_operator_conflicts_avoided_total", &[]);
+    let avoided = || ditto_telemetry::measured("ditto_operator_conflicts_avoided_total", &[]);
     let before = avoided();
     let directory = made();
     let journal = open(directory.path());

@@ -8,8 +8,8 @@ use alloy::primitives::U64;
 use alloy::providers::{DynProvider, Provider, ProviderBuilder};
 use alloy::transports::TransportError;
 use anyhow::{Context, bail};
+use ditto_daemon::ports::free_port;
 use ditto_protocol::clock::{Clock, SystemClock};
-use ditto_runtime::ports::free_port;
 
 use crate::process::Children;
 
@@ -203,5 +203,5 @@ fn find(given: Option<&Path>) -> anyhow::Result<PathBuf> {
     if let Some(path) = given {
         return Ok(path.to_owned());
     }
-    ditto_testing::npm::foundry("anvil").context("there is no anvil: install it, or name one with --anvil")
+    ditto_fixtures::npm::foundry("anvil").context("there is no anvil: install it, or name one with --anvil")
 }

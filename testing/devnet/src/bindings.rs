@@ -18,7 +18,7 @@ pub mod entry_point {
 
     /// The deployment bytecode of the canonical EntryPoint, from its npm package.
     pub fn bytecode() -> anyhow::Result<Bytes> {
-        Ok(ditto_testing::npm::account_abstraction("EntryPoint")?)
+        Ok(ditto_fixtures::npm::account_abstraction("EntryPoint")?)
     }
 }
 

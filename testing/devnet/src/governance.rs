@@ -51,7 +51,7 @@ impl Governance {
     /// Adds these keys to the file, and runs `apply`.
     pub(crate) async fn apply(&self, keys: Value) -> anyhow::Result<()> {
         self.edit(&keys);
-        let entry_point = ditto_testing::npm::find("@account-abstraction/contracts/artifacts/EntryPoint.json")?;
+        let entry_point = ditto_fixtures::npm::find("@account-abstraction/contracts/artifacts/EntryPoint.json")?;
         self.send(move |planner, spec| setup::plan(planner, spec, &entry_point)).await
     }
 

@@ -9,12 +9,12 @@ use std::time::Duration;
 use alloy::primitives::Address;
 use anyhow::{Context, bail};
 use ditto_chain::ChainConfig;
-use ditto_core::keystore::SecretSource;
-use ditto_core::telemetry::{LogConfig, LogFormat, TelemetryConfig};
+use ditto_daemon::ports::free_port;
+use ditto_keys::keystore::SecretSource;
 use ditto_operator::config::StakeConfig;
 use ditto_p2p::P2pConfig;
 use ditto_protocol::network::NetworkConfig;
-use ditto_runtime::ports::free_port;
+use ditto_telemetry::{LogConfig, LogFormat, TelemetryConfig};
 use serde::Serialize;
 
 use crate::anvil::CHAIN_ID;

@@ -13,7 +13,7 @@ use crate::anvil::Chain;
 const LOSES_EVERY: u64 = 5;
 
 pub(crate) async fn start(node: &str) -> anyhow::Result<Builder> {
-    let builder = Builder::start(node, ditto_runtime::ports::free_port()?).await?;
+    let builder = Builder::start(node, ditto_daemon::ports::free_port()?).await?;
     builder.lose_every(LOSES_EVERY);
     Ok(builder)
 }

@@ -7,8 +7,8 @@ use alloy::primitives::{Address, I256, U256};
 use alloy::providers::Provider;
 use alloy::sol_types::SolCall;
 use anyhow::{Context, ensure};
+use ditto_daemon::ports::free_port;
 use ditto_network::Kind;
-use ditto_runtime::ports::free_port;
 use serde_json::{Value, json};
 
 use crate::anvil::{self, Chain};

@@ -20,7 +20,7 @@ pub struct WrongNode {
 /// # Errors
 /// When it cannot listen.
 pub async fn start(real: &str) -> anyhow::Result<WrongNode> {
-    let server = Proxy::start(real, ditto_runtime::ports::free_port()?, answer);
+    let server = Proxy::start(real, ditto_daemon::ports::free_port()?, answer);
     let server = server.await.context("the wrong node cannot listen")?;
     Ok(WrongNode { url: server.url.clone(), _server: server })
 }

@@ -1,7 +1,7 @@
 //! Support for the integration tests and benchmarks of several packages: real chains, proxies and sandboxes.
 //!
 //! Support that only one test program uses is a module of that program. Fixtures without a runtime are in
-//! `ditto-testing`.
+//! `ditto-fixtures`.
 
 #![cfg_attr(not(test), warn(unused_crate_dependencies))]
 #![allow(clippy::unwrap_used, clippy::expect_used)]

@@ -9,6 +9,7 @@ use alloy::primitives::{Address, B256, Bytes, FixedBytes, U256, Uint, keccak256}
 use alloy::sol_types::SolValue;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
 use ditto_chain::{Batcher, ChainConfig, ContractsConfig, Head, Rpc};
+use ditto_daemon::stage::{Deadline, Handler, Inbox, Pipeline, StageConfig};
 use ditto_operator::observe::history::History;
 use ditto_operator::observe::slot_stats::SlotStats;
 use ditto_operator::pipeline::Finish;
@@ -21,7 +22,6 @@ use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_protocol::task::Occurrence;
-use ditto_runtime::stage::{Deadline, Handler, Inbox, Pipeline, StageConfig};
 use ditto_sandbox::{Busy, Call, Job, Limits, Outcome, Reads, Report};
 use ditto_workflow::dry_run::DryRuns;
 use ditto_workflow::policy::{Policy, Rule};

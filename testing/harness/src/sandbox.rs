@@ -8,7 +8,7 @@ use serde_json::json;
 
 pub const CHAIN: u64 = 31337;
 /// Longer than any run takes on any machine: a host that has not answered by then hangs.
-pub const TIMEOUT: Duration = ditto_testing::PATIENCE;
+pub const TIMEOUT: Duration = ditto_fixtures::PATIENCE;
 
 /// Whether a run has state, feeds and handled items. The SDK drives the two kinds of run in different ways.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

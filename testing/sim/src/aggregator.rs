@@ -5,9 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::signers::local::PrivateKeySigner;
+use ditto_announcement::Follower;
 use ditto_chain::{ChainConfig, ContractsConfig, Heads, Rpc};
-use ditto_core::onchain_config::Follower;
-use ditto_core::telemetry::Readiness;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_p2p::{Event, Network, PeerId, PeerInfo};
 use ditto_protocol::clock::{SlotClock, SystemClock};
@@ -17,6 +16,7 @@ use ditto_settlement::config::Tuning;
 use ditto_settlement::governance::Governance;
 use ditto_settlement::service::{self, Checks, Service};
 use ditto_settlement::submit::RightOfWay;
+use ditto_telemetry::Readiness;
 use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
@@ -100,7 +100,7 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Aggregator> {
             contract: contracts.attestation_center,
             check: readiness.check("announcement"),
         };
-        ditto_core::onchain_config::follow_for_submitting(follower, &directory, around.clone());
+        ditto_announcement::follow_for_submitting(follower, &directory, around.clone());
     }
     let checks = Checks {
         ledger: readiness.check("ledger"),

@@ -247,7 +247,7 @@ fn main() -> anyhow::Result<ExitCode> {
     }
     let setting = plan::Setting { unproved_state: options.unproved_state, ..setting.without(&options.omit) };
     os::seed(setting.seed);
-    ditto_runtime::threads::do_without();
+    ditto_daemon::threads::do_without();
     // Hash tables are ordered by random numbers that each thread draws at its start, so the whole simulation runs
     // in a new thread.
     let running = std::thread::Builder::new().stack_size(64 << 20).spawn(move || one(&setting, &options))?;

@@ -7,9 +7,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::signers::local::PrivateKeySigner;
+use ditto_announcement::Follower;
 use ditto_chain::{Batcher, Heads, Rpc, SetReader};
-use ditto_core::onchain_config::Follower;
-use ditto_core::telemetry::Readiness;
+use ditto_daemon::stage::Pipeline;
 use ditto_operator::config::OperatorConfig;
 use ditto_operator::duties::standby::{self, Standby};
 use ditto_operator::observe::history::History;
@@ -25,8 +25,8 @@ use ditto_protocol::bls::SecretKey;
 use ditto_protocol::clock::{SlotClock, SystemClock};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
-use ditto_runtime::stage::Pipeline;
 use ditto_settlement::contracts_check;
+use ditto_telemetry::Readiness;
 use tokio::sync::{Notify, mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
@@ -150,7 +150,7 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
         let contract = contracts.attestation_center;
         let check = readiness.check("announcement");
         let follower = Follower { network, rpc: rpc.clone(), heads: target_heads.clone(), contract, check };
-        ditto_core::onchain_config::follow_for_signing(follower, &config.state_dir, |_| (), stop.clone()).await;
+        ditto_announcement::follow_for_signing(follower, &config.state_dir, |_| (), stop.clone()).await;
     }
     rollback_guard::follow(
         journal.clone(),

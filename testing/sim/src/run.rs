@@ -5,17 +5,16 @@ use std::hash::Hasher;
 use std::path::Path;
 
 use alloy::primitives::Address;
-use ditto_core::telemetry::Metrics;
 use ditto_protocol::edition::EDITION;
 use ditto_settlement::ledger::TaskRecord;
+use ditto_telemetry::Metrics;
 
 use crate::chain::{AdminAction, SOURCE, TARGET};
 use crate::fixture::{Fixture, Process, Program};
 use crate::liar::Lie;
 use crate::load::Throughput;
 use crate::os::{self, BEGINNING, Disk, MS, NEVER, SECOND};
-use crate::plan::PATIENCE_SLOTS;
-use crate::plan::{FaultEvent, Setting};
+use crate::plan::{FaultEvent, PATIENCE_SLOTS, Setting};
 use crate::story::{Act, TOPICS};
 use crate::suspensions::Opinion;
 use crate::world::{self, Order, World, with};

@@ -22,12 +22,12 @@ impl Anvil {
     /// Returns once it listens.
     #[must_use]
     pub fn start(flags: &str) -> Self {
-        Self::start_at(ditto_runtime::ports::free_port().expect("a free port"), flags)
+        Self::start_at(ditto_daemon::ports::free_port().expect("a free port"), flags)
     }
 
     #[must_use]
     pub fn start_at(port: u16, flags: &str) -> Self {
-        let mut command = Command::new(ditto_testing::npm::foundry("anvil").expect("anvil is installed"));
+        let mut command = Command::new(ditto_fixtures::npm::foundry("anvil").expect("anvil is installed"));
         let child = command.args(arguments(port, flags)).stdout(Stdio::null()).spawn().expect("anvil starts");
         let anvil = Self { child, url: format!("http://127.0.0.1:{port}") };
         wait::blocking("anvil listens", || TcpStream::connect((Ipv4Addr::LOCALHOST, port)).ok());

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use ditto_testing::PATIENCE;
+use ditto_fixtures::PATIENCE;
 
 /// The pause before the next poll. It grows, so that short waits end soon and long ones cost little.
 fn pause(start: Instant) -> Option<Duration> {

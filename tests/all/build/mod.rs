@@ -30,7 +30,7 @@ async fn a_slot_s_dry_runs_take_few_calls_and_a_policy_is_read_once() {
 #[tokio::test]
 #[test_fork::fork]
 async fn calls_that_need_spare_gas_get_it_up_to_their_policys_limit_wherever_they_run() {
-    let own_calls = || ditto_core::telemetry::measured("ditto_evm_calls_total", &[]) as u64;
+    let own_calls = || ditto_telemetry::measured("ditto_evm_calls_total", &[]) as u64;
     let before = own_calls();
     let fixture = Fixture::start().await;
     let stage = fixture.stage(Batcher::start(fixture.rpc.clone(), 100));

@@ -4,10 +4,10 @@ use std::process::{Child, Stdio};
 use std::time::{Duration, Instant};
 
 use alloy::signers::local::PrivateKeySigner;
-use ditto_core::onchain_config::ContractsError;
+use ditto_announcement::ContractsError;
+use ditto_daemon::ports::free_port;
+use ditto_fixtures::PATIENCE;
 use ditto_protocol::edition::{EDITION, EditionStarts, OutsideEdition};
-use ditto_runtime::ports::free_port;
-use ditto_testing::PATIENCE;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 

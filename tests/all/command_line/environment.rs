@@ -15,7 +15,7 @@ fn completions_end_quietly_when_their_reader_leaves() {
 
 #[test]
 fn a_proxy_and_missing_certificates_are_named() {
-    let closed = format!("127.0.0.1:{}", ditto_runtime::ports::free_port().unwrap());
+    let closed = format!("127.0.0.1:{}", ditto_daemon::ports::free_port().unwrap());
     let error = |scheme: &str, variables: &[(&str, &str)]| {
         let mut command = Command::new(BINARY);
         command.args([

@@ -6,9 +6,9 @@ use std::net::TcpListener;
 use std::path::Path;
 use std::process::Command;
 
-use ditto_core::onchain_config::ContractFlags;
+use ditto_announcement::ContractFlags;
+use ditto_daemon::ports::free_port;
 use ditto_operator::config::OperatorConfig;
-use ditto_runtime::ports::free_port;
 
 use super::BINARY;
 use super::support::{configuration, private, write_keys};

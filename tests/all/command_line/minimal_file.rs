@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::attestation_center::AttestationCenter::announceCall;
-use ditto_core::top::fetch;
 use ditto_harness::settlement::{CHAIN, Chain, bytecode};
+use ditto_service::top::fetch;
 use serde_json::{Value, json};
 
 use super::BINARY;

@@ -9,9 +9,9 @@ use alloy::sol_types::{SolCall, SolValue};
 use ditto_chain::bindings::attestation_center::AttestationCenter::announceCall;
 use ditto_chain::bindings::registry::WorkflowRegistry as Registry;
 use ditto_chain::{ChainConfig, Rpc, first_block};
+use ditto_fixtures::web3signer::MockWeb3Signer;
 use ditto_harness::settlement::{CHAIN, Chain, bytecode};
 use ditto_stake::bindings::governance::AvsGovernance::{setStakerPaymentsCall, setWeightCall};
-use ditto_testing::web3signer::MockWeb3Signer;
 use serde_json::{Value, json};
 
 use super::BINARY;

@@ -44,7 +44,7 @@ fn an_error_names_its_field() {
         ("http://127.0.0.1:1", "ftp://127.0.0.1:1", "chains.31337.rpc"),
         ("[\"/ip4/127.0.0.1/tcp/0\"]", "[\"/ip4/127.0.0.1/udp/9100\"]", "`p2p.listen`"),
         ("[telemetry]", "[sandbox]\nqueue = 0\n[telemetry]", "sandbox.queue"),
-        ("[telemetry]", "[telemetry]\nlog.filter = \"ditto_core=shouting\"", "`telemetry.log.filter`"),
+        ("[telemetry]", "[telemetry]\nlog.filter = \"ditto_telemetry=shouting\"", "`telemetry.log.filter`"),
     ] {
         let (_directory, config) = prepare(|good| good.replace(from, to));
         let output = check(&config);

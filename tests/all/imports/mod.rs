@@ -83,8 +83,18 @@ fn the_scheduler_and_the_indexes_import_downwards() {
 }
 
 /// The layers of `ditto-author`, lowest first.
-const LAYERS: [&[&str]; 7] =
-    [&["system"], &["model"], &["chain"], &["trial"], &["send"], &["package", "anvil"], &["commands", "author_api"]];
+const LAYERS: [&[&str]; 10] = [
+    &["system"],
+    &["model"],
+    &["chain"],
+    &["lint"],
+    &["dry_run"],
+    &["status"],
+    &["vaults"],
+    &["send"],
+    &["npm", "anvil"],
+    &["commands", "author_api"],
+];
 
 /// The sources of a crate in `crates/`.
 fn sources_of(name: &str) -> Vec<Source> {
@@ -112,11 +122,13 @@ fn the_authors_layers_import_downwards_and_only_commands_print() {
 }
 
 /// The crates that the npm package's module contains.
-const PORTABLE: [&str; 11] = [
-    "system",
+const PORTABLE: [&str; 13] = [
+    "host",
     "protocol",
     "chain",
-    "core",
+    "keys",
+    "config",
+    "announcement",
     "tx",
     "executor",
     "sandbox-api",
@@ -138,9 +150,9 @@ const SELECTING_A_TARGET: [&str; 6] = [
     "",
     "chain::http",
     "commands",
-    "trial",
-    "trial::log_notes",
-    "trial::vaults::forecast",
+    "dry_run",
+    "dry_run::log_notes",
+    "vaults::forecast",
 ];
 
 #[test]

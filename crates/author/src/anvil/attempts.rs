@@ -14,10 +14,10 @@ use crate::chain::feeds::FeedFlags;
 use crate::chain::history::Chains;
 use crate::chain::network::Network;
 use crate::chain::published;
-use crate::trial::first_attempt::{Attempts, EarlierRun};
-use crate::trial::notes::Notes;
-use crate::trial::simulation::actual::DueRun;
-use crate::trial::{ScriptRunner, attempt};
+use crate::dry_run::first_attempt::{Attempts, EarlierRun};
+use crate::dry_run::notes::Notes;
+use crate::dry_run::simulation::actual::DueRun;
+use crate::dry_run::{ScriptRunner, attempt};
 
 /// Keeps each workflow's last closed due time in the deployer's storage, so that snapshots cover it.
 pub(super) struct AnvilAttempts<'a> {

@@ -24,18 +24,18 @@ use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published;
 use crate::chain::rehearsal::Rehearsal;
+use crate::chain::run_report::{self, CallReport};
+use crate::dry_run::ScriptRunner;
+use crate::dry_run::first_attempt::{Attempts, FirstAttempt, Version, closed_note, closes_due_time, first_attempt};
+use crate::dry_run::notes::Notes;
+use crate::dry_run::simulation::actual::{DueRun, skip_warning};
+use crate::lint::{size, submitter};
 use crate::model::decoder::Decoder;
 use crate::model::project::Project;
 use crate::model::tokens::Units;
 use crate::model::units::digits;
 use crate::model::wait;
 use crate::system;
-use crate::trial::ScriptRunner;
-use crate::trial::first_attempt::{Attempts, FirstAttempt, Version, closed_note, closes_due_time, first_attempt};
-use crate::trial::hazards::{size, submitter};
-use crate::trial::notes::Notes;
-use crate::trial::report::{self, CallReport};
-use crate::trial::simulation::actual::{DueRun, skip_warning};
 
 /// How far a schedule's next time is searched: a year and a day.
 const SEARCH_SECONDS: u64 = 366 * 86_400;
@@ -54,7 +54,7 @@ pub(crate) struct TestOptions {
     #[command(flatten)]
     feeds: FeedFlags,
     /// Set one key of the manifest, such as `policy.max_call_gas=900000`. Repeatable
-    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::config::parse_key_value)]
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_config::parse_key_value)]
     overrides: Vec<(String, String)>,
     /// Print everything as JSON
     #[arg(long)]
@@ -255,7 +255,7 @@ impl Test<'_> {
         let mut units = Units::on(rpc.chain());
         units.learn(rpc, block.hash, logs.iter().map(|log| log.address)).await;
         let too_large = size::above_limit(rpc.chain(), &built.task.op.call_data);
-        for warning in too_large.into_iter().chain(submitter::gain(&report::events(&logs, &self.decoder), &units)) {
+        for warning in too_large.into_iter().chain(submitter::gain(&run_report::events(&logs, &self.decoder), &units)) {
             if self.report.diagnostics.iter().all(|reported| reported.code != warning.code) {
                 self.report.diagnostics.push(warning);
             }
@@ -295,7 +295,7 @@ impl Test<'_> {
             self.read_artifacts()?;
             self.report.diagnostics.push(skip_warning(skipped, &self.decoder));
         }
-        let calls = report::of_calls(&built.calls, &self.decoder);
+        let calls = run_report::of_calls(&built.calls, &self.decoder);
         self.report.operations.push(Operation { transaction, calls, fee_wei: executed.gas_cost });
         Ok(Outcome::Executed)
     }

@@ -5,9 +5,9 @@ use ditto_protocol::clock::Slot;
 
 use crate::chain::history::Chains;
 use crate::chain::nodes::{self, At};
+use crate::dry_run::first_attempt::Version;
+use crate::lint;
 use crate::model::units::{counted, date};
-use crate::trial::first_attempt::Version;
-use crate::trial::hazards;
 
 /// Says that a slot lies outside the workflow's validity.
 pub(super) fn not_valid(chains: &Chains<'_>) -> Diagnostic {
@@ -98,7 +98,7 @@ pub(super) async fn missing_contracts(chains: &Chains<'_>) -> anyhow::Result<Vec
         let rpc = chains.endpoint(on_chain[0].0)?;
         let block = nodes::block(rpc, At::Latest).await?;
         let addresses = on_chain.iter().map(|(_, address)| *address);
-        warnings.extend(hazards::chain::check_targets(rpc, &block, Code::InvalidTrigger, addresses).await?);
+        warnings.extend(lint::chain::check_targets(rpc, &block, Code::InvalidTrigger, addresses).await?);
     }
     Ok(warnings)
 }

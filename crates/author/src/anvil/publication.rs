@@ -16,12 +16,12 @@ use crate::chain::network::Network;
 use crate::chain::nodes::{self, RpcFlag};
 use crate::chain::versions;
 use crate::chain::wallet::Wallet;
+use crate::lint;
+use crate::lint::compile::build;
 use crate::model::decoder::Decoder;
 use crate::model::project::Project;
 use crate::send::plan::{self, Choices, Inputs, Plan};
 use crate::send::{modules, onchain, preparation};
-use crate::trial::compile::build;
-use crate::trial::hazards;
 
 /// The account of a manifest that has none, as in unit tests.
 const TEST_ACCOUNT: Address = Address::repeat_byte(0x11);
@@ -79,7 +79,7 @@ impl Installed {
     /// Publishes the project or its edit, and moves the clock to where it may act.
     pub(super) async fn publish(&self, decoder: &Decoder) -> anyhow::Result<Publication> {
         let Self { anvil, project, account } = self;
-        let mut warnings = Vec::from_iter(hazards::find(project).iter().map(|hazard| hazard.diagnostic(project)));
+        let mut warnings = Vec::from_iter(lint::find(project).iter().map(|hazard| hazard.diagnostic(project)));
         if let Some(mistake) = warnings.iter().find(|warning| warning.is_error()) {
             bail!("it cannot be published: {mistake}");
         }

@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 use crate::author_api::layout::capitalised;
 use crate::chain::network::Network;
 use crate::chain::owners::{self, getOwnersCall, optional};
-use crate::chain::published::{self, Found};
+use crate::chain::published::{self, Registered};
 use crate::chain::repeated;
 use crate::chain::residence::Residence;
 use crate::chain::wallet::{Maker, Wallet, getThresholdCall};
@@ -203,7 +203,7 @@ async fn change_session(network: &Network, request: &Request) -> anyhow::Result<
 }
 
 /// Why the request does not apply to this workflow.
-fn refusal(request: &Request, found: &Found) -> Option<String> {
+fn refusal(request: &Request, found: &Registered) -> Option<String> {
     let id = found.id;
     if found.workflow.account != request.account {
         return Some(format!("Workflow {id} belongs to another account."));
@@ -219,7 +219,7 @@ fn refusal(request: &Request, found: &Found) -> Option<String> {
 ///
 /// On an earlier module, [`stopping`] puts guards before that call, for files that execute late. They are left out: the
 /// wallet sends the call now, and a Safe that makes one call in each step would never get past the first guard.
-async fn remaining_change(network: &Network, found: &Found, action: Action) -> anyhow::Result<Option<Call>> {
+async fn remaining_change(network: &Network, found: &Registered, action: Action) -> anyhow::Result<Option<Call>> {
     let Some(session) = &found.session else { return Ok(None) };
     if action == Action::Revoke {
         return Ok(Some(stopping::revoke_session(network, session.sessionKey)));

@@ -1,7 +1,5 @@
 //! The page about one workflow: what is wrong, what it does, what it may do, and what it moved.
 
-use crate::chain::inspect::WorkflowStatus;
-use crate::trial::assessment::{Finding, Report, Scope};
 use alloy::primitives::{Address, U256};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::CallRule;
 use ditto_evaluator::Code;
@@ -19,20 +17,21 @@ use crate::author_api::html::Text;
 use crate::author_api::layout::{self, capitalised, prose};
 use crate::chain::cache::Cache;
 use crate::chain::executions::{Ended, Execution};
+use crate::chain::inspect::WorkflowStatus;
 use crate::chain::moved::{self, Changes, Moved};
 use crate::chain::network::Network;
-use crate::chain::operator;
-use crate::chain::published::{self, Found};
+use crate::chain::published::{self, Registered};
 use crate::chain::session_id::SessionId;
+use crate::chain::{operator, run_report};
 use crate::model::bundle::libraries;
 use crate::model::decoder::Decoder;
 use crate::model::grant::Grant;
 use crate::model::sentence::{self, short};
 use crate::model::units::{counted, date, grouped};
 use crate::send::permits;
-use crate::trial::report;
-use crate::trial::status::Details;
-use crate::trial::summary::Summary;
+use crate::status::details::Details;
+use crate::status::summary::Summary;
+use crate::status::{Finding, Report, Scope};
 
 /// Maximum number of executions on a page.
 const EXECUTIONS: usize = 10;
@@ -133,9 +132,9 @@ fn render_calls(calls: &[Call], decoder: &Decoder) -> Html {
     // The sentence above describes a grant.
     let calls: Vec<Call> =
         calls.iter().filter(|call| Grant::redeemed_by(call).is_none()).take(CALLS).cloned().collect();
-    layout::list(report::of_calls(&calls, decoder).iter().map(|call| match &call.decoded {
+    layout::list(run_report::of_calls(&calls, decoder).iter().map(|call| match &call.decoded {
         Some(words) if call.value.is_zero() => html! { code { (Text(words)) } br; small { "of " (call.to) } },
-        _ => html! { (Text(report::in_words(call))) },
+        _ => html! { (Text(run_report::in_words(call))) },
     }))
 }
 
@@ -205,7 +204,7 @@ fn render_permissions(status: &WorkflowStatus, now: u64, allowed: &Allowed) -> H
     }
 }
 
-fn render_exact_limits(found: &Found, allowed: &Allowed) -> Html {
+fn render_exact_limits(found: &Registered, allowed: &Allowed) -> Html {
     let permissions = &allowed.permissions;
     let mut rules = permissions.in_words();
     if rules.is_empty() {

@@ -1,8 +1,6 @@
 //! Rewords diagnostics for owners. Most original messages name manifest keys, selectors or raw amounts, so they appear
 //! only on request.
 
-use crate::trial::assessment::Finding;
-use crate::trial::losses::{Loss, Lost};
 use ditto_evaluator::{Code, Diagnostic, Severity};
 use maud::{Html, html};
 
@@ -10,6 +8,8 @@ use crate::author_api::html::Text;
 use crate::author_api::layout::{capitalised, prose};
 use crate::model::state::State;
 use crate::model::units::{counted, date};
+use crate::status::Finding;
+use crate::status::losses::{Loss, Lost};
 
 pub(crate) fn needs_attention(found: &Finding, state: State) -> bool {
     let diagnostic = found.diagnostic();
@@ -124,7 +124,7 @@ fn generic_sentence(code: Code) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::trial::losses::loss::Remedy;
+    use crate::status::losses::loss::Remedy;
 
     #[test]
     fn a_wait_needs_no_attention_but_a_loss_does_even_after_the_end() {

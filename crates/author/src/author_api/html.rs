@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use ditto_system::Untrusted;
+use ditto_host::Untrusted;
 
 /// Formats a value as HTML text, in a template or in a string.
 pub(crate) struct Text<T>(pub T);

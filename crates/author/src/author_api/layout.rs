@@ -1,7 +1,5 @@
 //! The parts that all pages share.
 
-use crate::chain::nearby::Nearby;
-use crate::chain::published::Found;
 use alloy::primitives::{Address, B256};
 use ditto_evaluator::Code;
 use ditto_protocol::task::WorkflowId;
@@ -9,11 +7,12 @@ use ditto_workflow::history::recent::Run;
 use maud::{DOCTYPE, Html, html};
 
 use crate::author_api::html::Text;
-use crate::chain::published::times;
+use crate::chain::local_names::LocalNames;
+use crate::chain::published::{Registered, times};
 use crate::model::state::State;
 use crate::model::units::date;
-use crate::trial::assessment::{Health, Report};
-use crate::trial::summary::Summary;
+use crate::status::summary::Summary;
+use crate::status::{Health, Report};
 
 /// A complete HTML document around `body`.
 pub(crate) fn document(title: &str, body: &Html) -> String {
@@ -89,8 +88,8 @@ pub(crate) fn summary(summary: Option<&Summary>, purpose: Option<&str>, runs: u6
     }
 }
 
-pub(crate) fn title(found: &Found) -> Html {
-    let name = Nearby::default().name(found);
+pub(crate) fn title(found: &Registered) -> Html {
+    let name = LocalNames::default().name(found);
     html! { @if let Some(name) = name { (Text(name)) " " small { "#" (found.id) } } @else { "Workflow " (found.id) } }
 }
 

@@ -1,19 +1,14 @@
 //! The page about an address: the workflows of all its accounts and vaults, with their problems first.
 
-use crate::chain::account::NewAccount;
-use crate::chain::factory::announced_factory;
-use crate::chain::index;
-use crate::trial::vaults::VaultWorkflow;
-use alloy::primitives::B256;
-use ditto_workflow::registry::REVERTS;
 use std::collections::{BTreeMap, BTreeSet};
 
-use alloy::primitives::Address;
+use alloy::primitives::{Address, B256};
 use ditto_chain::ChainConfig;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionKeysOfCall;
 use ditto_evaluator::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::history::recent::Recent;
+use ditto_workflow::registry::REVERTS;
 use maud::{Html, html};
 
 use crate::author_api::allowed::Allowed;
@@ -22,20 +17,22 @@ use crate::author_api::directory::Directory;
 use crate::author_api::findings::{self, needs_attention};
 use crate::author_api::html::Text;
 use crate::author_api::layout::{self, badge, buttons, link, title};
-use crate::chain::governance;
+use crate::chain::account::NewAccount;
+use crate::chain::factory::announced_factory;
 use crate::chain::network::Network;
 use crate::chain::residence::Residence;
 use crate::chain::session_id::SessionId;
 use crate::chain::wallet::{Maker, Wallet};
+use crate::chain::{governance, index};
 use crate::model::decoder::Decoder;
 use crate::model::due;
 use crate::model::sentence::short;
 use crate::model::state::State;
 use crate::model::tokens::Units;
 use crate::model::units::{counted, date};
-use crate::trial::assessment::{Health, Report, Scope};
-use crate::trial::listing::{self, SHOWN_AFTER_END};
-use crate::trial::vaults::{Vault, VaultRegistry, owned};
+use crate::status::listing::{self, SHOWN_AFTER_END};
+use crate::status::{Health, Report, Scope};
+use crate::vaults::{Vault, VaultRegistry, VaultWorkflow, owned};
 
 /// Maximum number of accounts and vaults that are shown in full. Anybody can create accounts for an owner.
 const SHOWN: usize = 12;
@@ -296,10 +293,10 @@ mod tests {
     use ditto_workflow::history::recent::Run;
 
     use super::*;
-    use crate::chain::published::Found;
+    use crate::chain::published::Registered;
     use crate::fixtures::{report, twice};
-    use crate::trial::assessment::{Facts, Finding};
-    use crate::trial::summary::Summary;
+    use crate::status::summary::Summary;
+    use crate::status::{Facts, Finding};
 
     #[test]
     fn a_script_that_was_not_run_is_not_shown_as_healthy() {
@@ -312,7 +309,7 @@ mod tests {
     #[test]
     fn untrusted_text_is_escaped_in_pages() {
         let evil = "<img src=x onerror=alert(1)>".to_owned();
-        let mut found: Found = twice();
+        let mut found: Registered = twice();
         found.workflow.args = serde_json::json!({ "$ditto": { "name": evil } }).to_string().into_bytes().into();
         let facts = Facts {
             summary: Some(Summary { sentence: evil.clone(), last: Some(evil.clone()), ..Summary::default() }),

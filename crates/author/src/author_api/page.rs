@@ -21,7 +21,7 @@ use axum::extract::{Path, RawQuery, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Json, Redirect, Response};
 use ditto_chain::{ChainConfig, ContractsConfig, Rpc, RpcError, StoragePrice};
-use ditto_core::terminal::with_causes;
+use ditto_host::terminal::with_causes;
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::WorkflowId;

@@ -2,11 +2,10 @@
 
 use alloy::primitives::{Address, B256, U256};
 use anyhow::Context;
+use ditto_announcement::{Announcement, AnnouncementError};
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::bindings::hook::DittoHook;
 use ditto_chain::{ChainConfig, Rpc, RpcError};
-use ditto_core::config;
-use ditto_core::onchain_config::{Announcement, AnnouncementError};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::edition::EditionStarts;
 use ditto_protocol::network::NetworkConfig;
@@ -20,7 +19,7 @@ impl Rules {
     /// The rules for a chain whose network is not known: those of a new network.
     #[must_use]
     pub(crate) fn usual(chain: u64) -> Self {
-        let Some(mut network) = config::rules(chain, "") else { return Self::without_terms(chain) };
+        let Some(mut network) = ditto_config::rules(chain, "") else { return Self::without_terms(chain) };
         EditionStarts::since(0).configure(&mut network);
         Self::at(&network, None, 1)
     }
@@ -68,7 +67,7 @@ impl Rules {
         now: u64,
         adopt: impl Fn(&NetworkConfig),
     ) -> Self {
-        let Some(announced) = config::rules(chain, text).or_else(|| config::rules(chain, "")) else {
+        let Some(announced) = ditto_config::rules(chain, text).or_else(|| ditto_config::rules(chain, "")) else {
             return Self::usual(chain);
         };
         let number = |key: &str| table.get(key).and_then(Value::as_u64);
@@ -170,7 +169,7 @@ mod tests {
 
     #[test]
     fn the_editions_that_nodes_follow_replace_those_of_the_text() {
-        let mut followed = config::rules(1, "").unwrap();
+        let mut followed = ditto_config::rules(1, "").unwrap();
         EditionStarts::since(900).configure(&mut followed);
         let adopt = |network: &NetworkConfig| assert!(network.adopt_table(&followed));
         let rules =
@@ -216,7 +215,7 @@ mod tests {
         let untidy = plain.replace("#: ", "  #:").replace(" = 3000", "=3_000 # moved").replace('\n', "\r\n");
         let commented = plain.replace("#: network.edition_4", "# network.edition_4");
         for text in [plain, untidy, commented, announcement(EditionStarts::default())] {
-            assert_eq!(editions_in(&text), config::rules(1, &text).unwrap().editions(), "{text}");
+            assert_eq!(editions_in(&text), ditto_config::rules(1, &text).unwrap().editions(), "{text}");
         }
     }
 

@@ -2,8 +2,8 @@
 
 use alloy::primitives::{Address, B256};
 use anyhow::{Context, ensure};
+use ditto_announcement::Announcement;
 use ditto_chain::released;
-use ditto_core::onchain_config::Announcement;
 
 use crate::chain::network::Network;
 

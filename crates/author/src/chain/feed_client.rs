@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, bail};
-use ditto_system::Untrusted;
+use ditto_host::Untrusted;
 use ditto_workflow::feeds::{Feed, Held, Missing, Value, only};
 
 use crate::chain::http::{Endpoint, MAX_BODY, Response};
@@ -26,7 +26,7 @@ impl Endpoint {
         let host = self.origin();
         let Response { status, body } = self.send(body).await?;
         let body = body.with_context(|| format!("{host} answers with more than {MAX_BODY} bytes"))?;
-        let text = ditto_core::text::of(&body);
+        let text = ditto_host::text::of(&body);
         if status.is_success() {
             return text.ok().with_context(|| format!("{host} answers with something other than text"));
         }

@@ -1,10 +1,10 @@
 //! Reports governance's pending changes to an account's owner.
 
 use alloy::primitives::Address;
-use ditto_chain::Rpc;
-use ditto_core::onchain_config::{
+use ditto_announcement::{
     Announcement, ContractsError, Noticed, check_contracts, foreign_power_source, noticed, noticed_on_l1,
 };
+use ditto_chain::Rpc;
 use ditto_workflow::governance::{Pending, PendingSet};
 use serde::{Deserialize, Serialize};
 

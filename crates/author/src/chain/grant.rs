@@ -10,7 +10,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::chain::network::Network;
-use crate::chain::published::Found;
+use crate::chain::published::Registered;
 use crate::chain::{following, wallet};
 use crate::model::erc20::balanceOfCall;
 use crate::model::grant::{ARGUMENT, Grant, MANAGER};
@@ -69,7 +69,7 @@ pub(crate) struct GrantStatus {
 
 impl GrantStatus {
     /// The status of a workflow's grant; `None` if it has none, or is cancelled.
-    pub(crate) async fn for_workflow(network: &Network, found: &Found) -> anyhow::Result<Option<Self>> {
+    pub(crate) async fn for_workflow(network: &Network, found: &Registered) -> anyhow::Result<Option<Self>> {
         if found.cancelled || !found.policy.iter().flat_map(|policy| &policy.rules).any(|rule| rule.target == MANAGER) {
             return Ok(None);
         }

@@ -26,7 +26,7 @@ use crate::chain::cache::Cache;
 use crate::chain::executions::Operations;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, RpcFlag};
-use crate::chain::published::{self, Found};
+use crate::chain::published::{self, Registered};
 use crate::chain::read_error::ReadError;
 use crate::chain::{block_search, holding, logs, operation_logs, publication_time, residence, spent, trigger_logs};
 
@@ -68,7 +68,7 @@ pub(crate) struct Before<'a> {
 
 impl<'a> Chains<'a> {
     /// Reads a workflow's operations. `None` unless the network's slots are known, and the workflow is serial.
-    pub(crate) async fn open(network: &'a Network, found: &Found) -> Result<Option<Self>, RpcError> {
+    pub(crate) async fn open(network: &'a Network, found: &Registered) -> Result<Option<Self>, RpcError> {
         let workflow = found.for_operators();
         if !(workflow.is_serial() && workflow.options.is_ok()) {
             return Ok(None);
@@ -77,7 +77,7 @@ impl<'a> Chains<'a> {
     }
 
     /// As [`Self::open`], for any workflow. `None` unless the network's slots are known.
-    pub(crate) async fn open_any(network: &'a Network, found: &Found) -> Result<Option<Self>, RpcError> {
+    pub(crate) async fn open_any(network: &'a Network, found: &Registered) -> Result<Option<Self>, RpcError> {
         let Block { rules: block_rules, number, hash, timestamp, .. } = network.block;
         let mut workflow = found.for_operators();
         let Some(rules) = network.schedule.and_then(|schedule| block_rules.network(schedule)) else { return Ok(None) };

@@ -12,7 +12,7 @@ use ditto_workflow::registry::triggers::{Condition, EventFilter, Trigger};
 use serde::Serialize;
 
 use crate::chain::block::Block;
-use crate::chain::logs::{Found, logs};
+use crate::chain::logs::{FoundLogs, logs};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
 use crate::model::tokens::Unit;
@@ -133,7 +133,7 @@ pub(crate) async fn events(
         let Ok(Trigger::Event(filter)) = Trigger::parse(one.kind, &one.data) else { continue };
         let Some((rpc, block)) = chains.get(&filter.chain_id).zip(blocks.get(&filter.chain_id)) else { continue };
         // The trigger's own line in the report shows a failed search.
-        let Ok(Found { logs, .. }) = last(rpc, block, &filter).await else { continue };
+        let Ok(FoundLogs { logs, .. }) = last(rpc, block, &filter).await else { continue };
         let latest = logs.last().and_then(|log| log.block_number);
         let of_block = logs.iter().filter(|log| log.block_number == latest);
         found.extend(of_block.map(|log| as_event(filter.chain_id, log)));
@@ -161,7 +161,7 @@ pub(crate) fn filter(event: &EventFilter) -> LogFilter {
 }
 
 /// The logs of the last blocks, as many as a few requests return.
-pub(crate) async fn last(rpc: &Rpc, block: &Block, event: &EventFilter) -> Result<Found, RpcError> {
+pub(crate) async fn last(rpc: &Rpc, block: &Block, event: &EventFilter) -> Result<FoundLogs, RpcError> {
     /// The first pages may be smaller than the endpoint allows.
     const PAGES: usize = 3;
     logs(rpc, &filter(event), (first_recent(block), block.number), PAGES).await

@@ -17,7 +17,7 @@ use crate::chain::history::Chains;
 use crate::chain::index::Publication;
 use crate::chain::network::Network;
 use crate::chain::owed::Unfinished;
-use crate::chain::published::{self, Found, Past};
+use crate::chain::published::{self, Past, Registered};
 use crate::chain::read_error::ReadError;
 use crate::chain::reverts::{self, Reverts};
 use crate::chain::session_id::SessionId;
@@ -57,7 +57,7 @@ impl Next {
 /// The state of a workflow.
 pub(crate) struct WorkflowStatus {
     /// The workflow with its session, policy and funds.
-    pub found: Found,
+    pub found: Registered,
     /// Its state.
     pub state: State,
     /// The number of its executions.
@@ -104,7 +104,7 @@ pub(crate) struct Uncounted {
 impl WorkflowStatus {
     /// A workflow that has never executed.
     #[cfg(test)]
-    pub(crate) fn new(network: &Network, found: Found) -> Self {
+    pub(crate) fn new(network: &Network, found: Registered) -> Self {
         evaluate(network, found, ExecutionHistory::default(), &Operations::default(), 0, &Decoder::default())
     }
 
@@ -223,7 +223,7 @@ pub(crate) async fn one(
 /// When the node does not respond.
 pub(crate) async fn at(
     network: &Network,
-    found: Found,
+    found: Registered,
     last: usize,
     decoder: &Decoder,
 ) -> anyhow::Result<WorkflowStatus> {
@@ -237,7 +237,7 @@ pub(crate) async fn at(
 }
 
 /// Whether a workflow is not known to have ended. Only one with a `count` needs its history for that.
-pub(crate) async fn may_run(network: &Network, found: &Found) -> bool {
+pub(crate) async fn may_run(network: &Network, found: &Registered) -> bool {
     if found.limit().count == 0 {
         return !found.state(Past::default(), network.block.timestamp).is_over();
     }
@@ -265,7 +265,7 @@ pub(crate) async fn all(
         let history = ExecutionHistory::read(network, &found).await?;
         anyhow::Ok((found, history))
     };
-    let loaded: Vec<(Found, ExecutionHistory)> =
+    let loaded: Vec<(Registered, ExecutionHistory)> =
         stream::iter(published).map(inspect).buffered(CONCURRENCY).try_collect().await?;
     let both = loaded.iter().map(|(found, history)| (found, history));
     let operations = operations(network, account, both, last).await;
@@ -329,7 +329,7 @@ struct ExecutionHistory {
 }
 
 impl ExecutionHistory {
-    async fn read(network: &Network, found: &Found) -> anyhow::Result<Self> {
+    async fn read(network: &Network, found: &Registered) -> anyhow::Result<Self> {
         if network.schedule.is_none() {
             return Ok(Self::default());
         }
@@ -374,7 +374,7 @@ impl ExecutionHistory {
     fn reverts(
         &self,
         network: &Network,
-        found: &Found,
+        found: &Registered,
         runs: &[Execution],
         continued: &BTreeMap<Slot, Vec<Execution>>,
     ) -> Reverts {
@@ -394,7 +394,7 @@ impl ExecutionHistory {
     }
 
     /// The latest executions, whose results are read.
-    fn last(&self, found: &Found, shown: usize) -> &[Occurrence] {
+    fn last(&self, found: &Registered, shown: usize) -> &[Occurrence] {
         let counts = found.limit().count > 0;
         let wanted = shown.max(suspending_reverts(&found.for_operators())).max(if counts { COUNTED } else { 0 });
         &self.occurrences[self.occurrences.len().saturating_sub(wanted)..]
@@ -405,7 +405,7 @@ impl ExecutionHistory {
 async fn operations<'a>(
     network: &Network,
     account: Address,
-    histories: impl Iterator<Item = (&'a Found, &'a ExecutionHistory)>,
+    histories: impl Iterator<Item = (&'a Registered, &'a ExecutionHistory)>,
     shown: usize,
 ) -> Operations {
     let mut workflows = Vec::new();
@@ -422,7 +422,7 @@ async fn operations<'a>(
 
 fn evaluate(
     network: &Network,
-    found: Found,
+    found: Registered,
     history: ExecutionHistory,
     operations: &Operations,
     shown: usize,

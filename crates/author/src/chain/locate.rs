@@ -8,11 +8,11 @@ use std::sync::Arc;
 use alloy::primitives::Address;
 use anyhow::{Context, bail};
 use clap::Args;
+use ditto_announcement::announced_changes;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::{ChainConfig, ContractsConfig, Rpc, RpcUrl};
-use ditto_core::address::parse_address;
-use ditto_core::config::{Layers, OPERATOR_FLAG_VARIABLES};
-use ditto_core::onchain_config::announced_changes;
+use ditto_config::address::parse_address;
+use ditto_config::{Layers, OPERATOR_FLAG_VARIABLES};
 use ditto_protocol::clock::SlotSchedule;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
@@ -179,7 +179,7 @@ impl NetworkFlags {
 /// The network's settings from its own contract.
 async fn announced(node: &str, contract: Address) -> anyhow::Result<(Layers, String)> {
     let url = RpcUrl::from(node);
-    let announcement = ditto_core::onchain_config::read_quickly(&url, contract).await?;
+    let announcement = ditto_announcement::read_quickly(&url, contract).await?;
     let mut layers = Layers::new();
     announcement.lay(&mut layers)?;
     let shown = if url.redacted() == node { node } else { "$DITTO_NODE_URL" };

@@ -13,7 +13,7 @@ use crate::chain::cache::{self, Key};
 use crate::chain::network::Network;
 
 /// Logs, and how far back the search reached.
-pub(crate) struct Found {
+pub(crate) struct FoundLogs {
     /// The logs, the oldest first.
     pub logs: Vec<Log>,
     /// The first block that was searched.
@@ -30,10 +30,10 @@ pub(crate) async fn logs(
     filter: &LogFilter,
     (from, to): (u64, u64),
     pages: usize,
-) -> Result<Found, RpcError> {
+) -> Result<FoundLogs, RpcError> {
     let filter = filter.in_blocks(from..=to);
     let (from, logs) = rpc.newest_logs(rpc.log_anchor(to).await?, &filter, pages).await?;
-    Ok(Found { logs, from })
+    Ok(FoundLogs { logs, from })
 }
 
 /// As [`logs`], on the network's chain and once per command.
@@ -42,12 +42,12 @@ pub(super) async fn cached(
     filter: &LogFilter,
     blocks: RangeInclusive<u64>,
     pages: usize,
-) -> Result<Arc<Found>, RpcError> {
+) -> Result<Arc<FoundLogs>, RpcError> {
     let filter = filter.in_blocks(blocks);
     let key = Key::Logs { filter: filter.clone(), pages };
     let read = async {
         let (from, logs) = network.rpc.newest_logs(anchor(network).await?, &filter, pages).await?;
-        Ok(Arc::new(Found { logs, from }))
+        Ok(Arc::new(FoundLogs { logs, from }))
     };
     cache::once(network, key, Box::pin(read)).await
 }

@@ -8,8 +8,8 @@ use anyhow::{Context, bail};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::spentCall;
 use ditto_chain::{LATEST, RpcError};
 use ditto_evaluator::{Code, Diagnostic};
+use ditto_host::Untrusted;
 use ditto_protocol::task::{Region, Share, WorkflowId};
-use ditto_system::Untrusted;
 use ditto_workflow::history::recent::Run;
 use serde::Deserialize;
 

@@ -12,9 +12,8 @@ use crate::chain::session_id::SessionId;
 use crate::chain::{daily_budgets, numbering};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
-use crate::model::limits::ETHER;
 use crate::model::limits::inner_call::InnerCall;
-use crate::model::limits::onchain;
+use crate::model::limits::{ETHER, onchain};
 use crate::model::tokens::{Units, counts_token};
 
 /// A session's limits on the chain.

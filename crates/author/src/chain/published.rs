@@ -1,7 +1,5 @@
 //! A published workflow with its session, policy and funds, and the problems that prevent it from running.
 
-use crate::model::decoder::Decoder;
-use crate::model::describe;
 use alloy::primitives::{B256, Bytes, U256};
 use anyhow::{Context, bail};
 use ditto_chain::RpcError;
@@ -23,6 +21,8 @@ use crate::chain::publication_time::{exact, session_opened};
 use crate::chain::read_error::ReadError;
 use crate::chain::sponsor::Sponsor;
 use crate::chain::{cost, spent};
+use crate::model::decoder::Decoder;
+use crate::model::describe;
 use crate::model::due_dates::DueDates;
 use crate::model::manifest::{Demand, FollowedPolicy};
 use crate::model::session::Opening;
@@ -31,7 +31,7 @@ use crate::model::units::counted;
 
 /// A workflow in the registry, with its session and funds.
 #[derive(Clone, Debug)]
-pub(crate) struct Found {
+pub(crate) struct Registered {
     pub id: WorkflowId,
     pub workflow: WorkflowRegistry::Workflow,
     /// Whether it is cancelled.
@@ -67,15 +67,15 @@ pub(crate) struct Past {
 ///
 /// # Errors
 /// When there is no workflow with this number, or the endpoint does not respond.
-pub(crate) async fn find(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
+pub(crate) async fn find(network: &Network, id: WorkflowId) -> anyhow::Result<Registered> {
     let found = read(network, id).await?;
     // Zero stands for an unknown time.
     let published_at = exact(network, id).await.unwrap_or_default();
-    Ok(Found { published_at, ..found })
+    Ok(Registered { published_at, ..found })
 }
 
 /// As [`find`], without its time of publication, which takes a search of logs.
-pub(crate) async fn read(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
+pub(crate) async fn read(network: &Network, id: WorkflowId) -> anyhow::Result<Registered> {
     let Network { rpc, contracts, block, .. } = network;
     let workflow = match rpc.call(contracts.registry, &WorkflowRegistry::workflowOfCall { id }, block.hash).await {
         Ok(workflow) => workflow,
@@ -91,7 +91,7 @@ pub(crate) async fn read(network: &Network, id: WorkflowId) -> anyhow::Result<Fo
 
 /// When a workflow was published, in Unix seconds, however long ago. If the endpoint does not show that, the time at
 /// which a first version's session was opened, or else that of its first operation.
-pub(crate) async fn published_at(network: &Network, found: &Found) -> Result<u64, ReadError> {
+pub(crate) async fn published_at(network: &Network, found: &Registered) -> Result<u64, ReadError> {
     if found.published_at != 0 {
         return Ok(found.published_at);
     }
@@ -125,7 +125,7 @@ pub(crate) async fn surrounded(
     workflow: WorkflowRegistry::Workflow,
     cancelled: bool,
     published_at: Option<u64>,
-) -> anyhow::Result<Found> {
+) -> anyhow::Result<Registered> {
     let Network { rpc, contracts, block, .. } = network;
     let account = workflow.account;
     let session_key = workflow.sessionKey;
@@ -141,7 +141,8 @@ pub(crate) async fn surrounded(
     };
     let (deposit, balance) = cost::funds(rpc, contracts.entry_point, block.hash, account).await?;
     let published_at = published_at.unwrap_or_default();
-    let mut found = Found { id, workflow, cancelled, published_at, session, policy, deposit, balance, paymaster: None };
+    let mut found =
+        Registered { id, workflow, cancelled, published_at, session, policy, deposit, balance, paymaster: None };
     if let Some(named) = found.options().paymaster {
         found.paymaster = Some(Sponsor::read(rpc, contracts.entry_point, block.hash, named.address).await?);
     }
@@ -152,7 +153,7 @@ pub(crate) async fn surrounded(
 ///
 /// # Errors
 /// When the node does not return it.
-pub(crate) async fn code(network: &Network, found: &Found) -> anyhow::Result<Bytes> {
+pub(crate) async fn code(network: &Network, found: &Registered) -> anyhow::Result<Bytes> {
     let Network { rpc, contracts, block, .. } = network;
     let published = content(rpc, contracts.registry, block, found.workflow.codeHash).await?;
     let Some(follow) = Follow::read(&published) else { return Ok(published) };
@@ -188,7 +189,7 @@ pub(crate) async fn policy_of(network: &Network, hash: B256) -> Result<Option<Po
 ///
 /// # Errors
 /// When the node does not return them.
-pub(crate) async fn followed_policy(network: &Network, found: &Found) -> anyhow::Result<Option<FollowedPolicy>> {
+pub(crate) async fn followed_policy(network: &Network, found: &Registered) -> anyhow::Result<Option<FollowedPolicy>> {
     let Network { rpc, contracts, block, .. } = network;
     if found.policy.is_none() {
         return Ok(None);
@@ -203,7 +204,7 @@ pub(crate) async fn followed_policy(network: &Network, found: &Found) -> anyhow:
 /// Adds whose policy causes a refusal, for a follower. The refusal is certain even if that cannot be read.
 pub(crate) async fn attributed(
     network: &Network,
-    found: &Found,
+    found: &Registered,
     demand: Demand<'_>,
     refusal: Diagnostic,
 ) -> Diagnostic {
@@ -220,7 +221,7 @@ pub(crate) async fn attributed(
     }
 }
 
-impl Found {
+impl Registered {
     /// First and last second of its validity, zero if there is none.
     #[must_use]
     pub(crate) fn window(&self) -> (u64, u64) {
@@ -341,7 +342,7 @@ pub(crate) fn times(number: u64) -> String {
 impl Following {
     /// The curator that a published workflow follows, from its session or code; `None` if there is none or the RPC
     /// request fails.
-    pub(crate) async fn of_workflow(network: &Network, found: &Found) -> Option<Self> {
+    pub(crate) async fn of_workflow(network: &Network, found: &Registered) -> Option<Self> {
         let registry = network.contracts.registry;
         let signed = found.session.iter().map(|session| session.policyHash).chain([found.workflow.codeHash]);
         for hash in signed {
@@ -367,7 +368,7 @@ mod tests {
 
     const NOW: u64 = 1_000;
 
-    fn with_session(after: u64, until: u64) -> Found {
+    fn with_session(after: u64, until: u64) -> Registered {
         let mut found = twice();
         found.session = found.session.map(|session| DittoValidatorModule::Session {
             validAfter: Uint::from(after),
@@ -382,11 +383,11 @@ mod tests {
         let past = |counted| Past { counted, ..Past::default() };
         assert_eq!(twice().state(past(1), NOW), State::Active);
         assert_eq!(twice().state(past(2), NOW), State::Done, "used up");
-        assert_eq!(Found { session: None, ..twice() }.state(past(0), NOW), State::Revoked);
+        assert_eq!(Registered { session: None, ..twice() }.state(past(0), NOW), State::Revoked);
         assert_eq!(with_session(0, NOW).state(past(0), NOW), State::Revoked, "its session has ended");
         assert_eq!(with_session(NOW + 1, 0).state(past(0), NOW), State::Paused);
         assert_eq!(with_session(NEVER, 0).state(past(0), NOW), State::Paused);
         assert_eq!(twice().state(Past { rests: true, ..past(0) }, NOW), State::Resting);
-        assert_eq!(Found { cancelled: true, session: None, ..twice() }.state(past(2), NOW), State::Cancelled);
+        assert_eq!(Registered { cancelled: true, session: None, ..twice() }.state(past(2), NOW), State::Cancelled);
     }
 }

@@ -2,7 +2,7 @@
 
 use alloy::primitives::B256;
 use ditto_chain::RpcError;
-use ditto_core::terminal::with_causes;
+use ditto_host::terminal::with_causes;
 
 /// The message names no endpoint, so an operator's public page can show it. Only its `source` may name one.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

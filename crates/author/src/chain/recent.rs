@@ -1,19 +1,18 @@
 //! Finds out when a workflow was published, resumed or cancelled, if that was in the last minutes. Earlier times make no
 //! difference: no operation from before can be in flight any more.
 
-use crate::chain::session_id::SessionId;
 use alloy::primitives::B256;
 use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
-use ditto_chain::LogFilter;
-use ditto_chain::Rpc;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::SessionEnabled;
+use ditto_chain::{LogFilter, Rpc};
 use ditto_protocol::task::WorkflowId;
 
 use crate::chain::block::timestamp;
 use crate::chain::logs;
 use crate::chain::network::Network;
 use crate::chain::read_error::ReadError;
+use crate::chain::session_id::SessionId;
 
 /// Blocks that are searched: 500 seconds on the fastest chains, several times as long as an operation is valid.
 const BLOCKS: u64 = 2_000;

@@ -2,8 +2,8 @@
 //!
 //! Publishing needs that, and views report it. Whatever stops a workflow or takes funds out must not ask.
 
+use ditto_announcement::{ContractsError, check_contracts};
 use ditto_chain::{ContractsConfig, Rpc, RpcError};
-use ditto_core::onchain_config::{ContractsError, check_contracts};
 use ditto_evaluator::{Code, Diagnostic};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::edition::OutsideEdition;

@@ -3,7 +3,7 @@
 use alloy::primitives::{Address, B256, Bytes, U256, address};
 use ditto_chain::{Rpc, RpcError, at};
 use ditto_evaluator::{Code, Diagnostic, Join};
-use ditto_system::Untrusted;
+use ditto_host::Untrusted;
 
 use crate::chain::owners::optional;
 use crate::model::manifest::KeyError;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use ditto_system::Untrusted;
+use ditto_host::Untrusted;
 use http::StatusCode;
 use serde_json::{Value, json};
 

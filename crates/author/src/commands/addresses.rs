@@ -1,7 +1,7 @@
 //! Parses the addresses in flags.
 
 use alloy::primitives::Address;
-use ditto_core::address::parse_address;
+use ditto_config::address::parse_address;
 
 /// Parses a recipient strictly, because funds sent to a mistyped address are lost.
 pub(crate) fn recipient(text: &str) -> Result<Address, String> {

@@ -4,14 +4,14 @@ use std::path::PathBuf;
 
 use anyhow::Context;
 use clap::Args;
-use ditto_core::terminal::{DIM, GOOD};
+use ditto_host::terminal::{DIM, GOOD};
 use serde_json::json;
 
+use crate::lint::compile::build;
 use crate::model::manifest::Form;
 use crate::model::project::Project;
 use crate::model::units::{bytes, counted};
 use crate::system::{self, println};
-use crate::trial::compile::build;
 
 #[derive(Args)]
 pub(crate) struct BuildOptions {
@@ -25,7 +25,7 @@ pub(crate) struct BuildOptions {
     #[arg(long)]
     pub json: bool,
     /// Set one key of the manifest, such as `publish=compiled`. Repeatable
-    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::config::parse_key_value)]
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_config::parse_key_value)]
     pub overrides: Vec<(String, String)>,
 }
 

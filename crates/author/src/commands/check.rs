@@ -4,25 +4,26 @@ use std::ops::Range;
 use std::path::PathBuf;
 
 use clap::Args;
-use ditto_core::terminal::{BAD, DIM, GOOD, WARNING, hanging};
 use ditto_evaluator::Code;
+use ditto_host::terminal::{BAD, DIM, GOOD, WARNING, hanging};
 use ditto_sandbox_api::job::{Input, Job};
 use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::Outcome;
 use serde::Serialize;
 
+use crate::chain::run_report;
+use crate::dry_run::explain::{Facts, explain};
+use crate::dry_run::runner::Runner;
+use crate::dry_run::{ScriptRunner, policy_check};
+use crate::lint::compile::build;
+use crate::lint::typecheck::{self, Types};
+use crate::lint::{self, Hazard, Severity, sample};
 use crate::model::decoder::Decoder;
 use crate::model::limits::daily;
 use crate::model::project::{Declared, MAX_UPLOAD, Project};
 use crate::model::units::{bytes, counted};
 use crate::model::{describe, due, limits, publication, schedule};
 use crate::system::{compile_module, now_ms, println};
-use crate::trial::compile::build;
-use crate::trial::explain::{Facts, explain};
-use crate::trial::hazards::{self, Hazard, Severity};
-use crate::trial::runner::Runner;
-use crate::trial::typecheck::{self, Types};
-use crate::trial::{ScriptRunner, policy_check, report, sample};
 
 #[derive(Args)]
 pub(crate) struct CheckOptions {
@@ -33,7 +34,7 @@ pub(crate) struct CheckOptions {
     #[arg(long)]
     pub json: bool,
     /// Set one key of the manifest. Repeatable
-    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::config::parse_key_value)]
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_config::parse_key_value)]
     pub overrides: Vec<(String, String)>,
 }
 
@@ -144,11 +145,11 @@ fn check(project: &Project) -> Vec<CodedFinding> {
         policy(project).coded(Code::Policy),
     ];
     findings.extend(missing_limits(project).map(|finding| finding.coded(Code::SessionLimits)));
-    let interval = hazards::interval::warning(&project.manifest, due::now());
+    let interval = lint::interval::warning(&project.manifest, due::now());
     for warning in schedule::warnings(&project.manifest).into_iter().chain(Code::Schedule.warnings(interval)) {
         findings.push(Finding::new("triggers", Status::Warning, warning.to_string()).coded(warning.code));
     }
-    for Hazard { severity, code, problem, line, columns } in hazards::find(project) {
+    for Hazard { severity, code, problem, line, columns } in lint::find(project) {
         let status = if severity == Severity::Error { Status::Failed } else { Status::Warning };
         findings.push(Finding { what: "mistakes", status, detail: problem, line, columns }.coded(code));
     }
@@ -200,7 +201,7 @@ fn triggers(project: &Project) -> Finding {
     let limits = describe::limits(manifest).map_or_else(String::new, |limits| format!("\n{limits}"));
     let now = due::now();
     // A separate finding reports a `valid_until` in the past.
-    let is_over = hazards::written::expired(manifest, now).is_some();
+    let is_over = lint::written::expired(manifest, now).is_some();
     let next = if is_over { None } else { due::next(manifest, &triggers, now, 3) };
     match next {
         None => {
@@ -270,7 +271,7 @@ fn missing_limits(project: &Project) -> Option<Finding> {
 fn steps(project: &Project, declared: &Declared) -> Finding {
     let decoder = Decoder::gather(&project.manifest, "");
     let calls: Vec<String> =
-        report::of_calls(&declared.calls, &decoder).iter().map(crate::trial::report::in_words).collect();
+        run_report::of_calls(&declared.calls, &decoder).iter().map(crate::chain::run_report::in_words).collect();
     let verdict = publication::policy(&project.manifest)
         .ok()
         .map(|policy| policy_check::policy(&project.manifest, &policy, &declared.calls, &decoder))

@@ -5,20 +5,19 @@ use std::str::FromStr;
 use alloy::primitives::{Address, B256};
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_core::address::parse_address;
-use ditto_core::terminal::{BOLD, DIM, WARNING};
-use ditto_system::Untrusted;
+use ditto_config::address::parse_address;
+use ditto_host::Untrusted;
+use ditto_host::terminal::{BOLD, DIM, WARNING};
 use ditto_workflow::policy;
 use serde_json::json;
 
 use crate::chain::curators::{name, versions};
-use crate::chain::following;
 use crate::chain::locate::NetworkFlags;
+use crate::chain::{following, run_report};
 use crate::model::decoder::Decoder;
 use crate::model::units::date;
 use crate::send::permits;
 use crate::system::println;
-use crate::trial::report;
 
 #[derive(Args)]
 pub(crate) struct CuratedOptions {
@@ -106,7 +105,7 @@ pub(crate) async fn run(options: &CuratedOptions) -> anyhow::Result<()> {
     decoder.learn_code(&script);
     let permitted: Vec<String> =
         crate::model::restored::policy(&allowed).allow.iter().map(|allow| permits::allowed(allow, &decoder)).collect();
-    let calls = declared.map(|declared| report::of_calls(&declared.calls, &decoder));
+    let calls = declared.map(|declared| run_report::of_calls(&declared.calls, &decoder));
     if options.json {
         let output = json!({ "version": number, "code": script, "calls": calls, "permits": permitted });
         println!("{}", serde_json::to_string_pretty(&output)?);
@@ -118,7 +117,7 @@ pub(crate) async fn run(options: &CuratedOptions) -> anyhow::Result<()> {
     }
     println!("\n{BOLD}and does{BOLD:#}");
     for call in calls.iter().flatten() {
-        println!("  {}", crate::trial::report::in_words(call));
+        println!("  {}", crate::chain::run_report::in_words(call));
     }
     for line in script.lines() {
         println!("{}", Untrusted(line).multiline());

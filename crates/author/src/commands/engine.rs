@@ -5,8 +5,8 @@ use std::sync::Arc;
 use anyhow::Context;
 use tokio::sync::oneshot;
 
-use crate::package;
-use crate::package::channel::Channel;
+use crate::npm;
+use crate::npm::channel::Channel;
 
 /// Serves one session on the standard input and output.
 pub(super) async fn run() -> anyhow::Result<()> {
@@ -21,7 +21,7 @@ pub(super) async fn run() -> anyhow::Result<()> {
     });
     tokio::select! {
         biased;
-        last = package::answer(&request, channel) => std::println!("{last}"),
+        last = npm::answer(&request, channel) => std::println!("{last}"),
         read = input_end_rx => return read?.and(Err(anyhow::anyhow!("the input ended before the session"))),
     }
     Ok(())

@@ -17,7 +17,7 @@ use std::path::Path;
 
 use alloy::primitives::{Address, B256, U256};
 use anyhow::{Context, bail, ensure};
-use ditto_system::Untrusted;
+use ditto_host::Untrusted;
 
 use crate::chain::block;
 use crate::chain::items::{Item, Ledger, Operation, Outcome, Run, Stage, receipts};
@@ -28,8 +28,8 @@ use crate::model::decoder::Decoder;
 use crate::model::erc20::decimalsCall;
 use crate::model::tokens::decimal;
 use crate::model::units::{counted, timestamp};
+use crate::status::losses::{Loss, Losses, Lost, RunSummary};
 use crate::system;
-use crate::trial::losses::{Loss, Losses, Lost, RunSummary};
 
 /// The number of runs to search for the file: all of them.
 pub(crate) const RUNS: usize = usize::MAX;

@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use alloy::primitives::B256;
-use ditto_core::terminal::{DIM, GOOD, WARNING, hanging};
+use ditto_host::terminal::{DIM, GOOD, WARNING, hanging};
 use ditto_tx::sender::Intent;
 
 use crate::system::println;

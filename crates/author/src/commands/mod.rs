@@ -114,7 +114,7 @@ enum WorkflowCommand {
     /// Compile the code, and check triggers, policy and types. Needs no chain
     Check(check::CheckOptions),
     /// Run the workflow once against its chains. Sends nothing
-    Run(crate::trial::simulation::RunOptions),
+    Run(crate::dry_run::simulation::RunOptions),
     /// Repeat the recorded runs of unit tests in the real sandbox, and compare the results
     #[cfg(not(target_family = "wasm"))]
     Replay(replay::ReplayOptions),

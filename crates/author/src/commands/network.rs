@@ -10,7 +10,7 @@ use serde_json::json;
 use crate::chain::locate::NetworkFlags;
 use crate::chain::network::Network;
 use crate::commands::scaffold;
-use crate::package::description::Description;
+use crate::npm::description::Description;
 use crate::system::{self, println};
 
 #[derive(Args)]

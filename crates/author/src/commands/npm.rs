@@ -1,8 +1,8 @@
 //! `ditto-workflow`, the npm package's command.
 
 use clap::{Arg, ArgMatches, Command, FromArgMatches, Subcommand};
-use ditto_core::exposed;
-use ditto_core::terminal::with_causes;
+use ditto_host::exposed;
+use ditto_host::terminal::with_causes;
 
 use crate::commands::AuthorCommand;
 use crate::system::{self, PROGRAM};

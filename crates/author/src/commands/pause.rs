@@ -5,19 +5,19 @@
 
 use chrono::DateTime;
 use clap::Args;
-use ditto_core::terminal::{WARNING, hanging};
+use ditto_host::terminal::{WARNING, hanging};
 use serde_json::{Value, json};
 
 use crate::chain::chosen::Chosen;
 use crate::chain::network::Network;
-use crate::chain::published::{self, Found};
+use crate::chain::published::{self, Registered};
 use crate::chain::read_error::brief_cause;
 use crate::commands::sending::{OwnerCalls, OwnerFlags, as_flag, can_send, nothing, send};
 use crate::model::units::date;
 use crate::send::closing::sharing;
 use crate::send::stopping::{self, Pause};
+use crate::status::open_items::Notice;
 use crate::system::{PROGRAM, eprintln, println};
-use crate::trial::open_items::Notice;
 
 /// Options of `workflow pause`.
 #[derive(Args)]
@@ -107,7 +107,7 @@ pub(crate) async fn resume(options: &ResumeOptions) -> anyhow::Result<()> {
 pub(super) async fn show_open_items(
     network: &Network,
     flags: &OwnerFlags,
-    found: &Found,
+    found: &Registered,
     cancels: bool,
 ) -> (&'static str, Value) {
     let notice = Notice::read(network, found, cancels).await;
@@ -126,7 +126,7 @@ pub(super) fn warn(flags: &OwnerFlags, warning: &str) {
 }
 
 /// Names the other workflows that the session's pause concerns. A failed read only warns, because it must not prevent a pause.
-async fn others_in_session(network: &Network, flags: &OwnerFlags, found: &Found) -> String {
+async fn others_in_session(network: &Network, flags: &OwnerFlags, found: &Registered) -> String {
     let others = match sharing(network, found).await {
         Ok(others) => others,
         Err(error) => {

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use alloy::primitives::{Address, Bytes, U256};
 use anyhow::{Context, ensure};
 use clap::Args;
-use ditto_core::terminal::{GOOD, WARNING};
+use ditto_host::terminal::{GOOD, WARNING};
 use ditto_sandbox::{Input, Job, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Report, Sandbox, SandboxConfig};
 use parking_lot::Mutex;
 use serde::Deserialize;

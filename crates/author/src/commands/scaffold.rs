@@ -5,14 +5,14 @@ use std::path::{Path, PathBuf};
 use alloy::primitives::Address;
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_core::address::parse_address;
-use ditto_core::terminal::{BOLD, GOOD};
+use ditto_config::address::parse_address;
+use ditto_host::terminal::{BOLD, GOOD};
 
 use crate::commands::package_copy;
 use crate::commands::placeholders::fill;
+use crate::lint::written::PLACEHOLDER_RECIPIENT;
 use crate::model::project::MANIFEST;
 use crate::system::{self, PROGRAM, println};
-use crate::trial::hazards::written::PLACEHOLDER_RECIPIENT;
 
 const WORKFLOW: &str = include_str!("template/workflow.ts");
 const TABLE: &str = include_str!("template/workflow.toml");

@@ -10,7 +10,7 @@ use std::time::Duration;
 use alloy::primitives::{Address, U256};
 use anyhow::ensure;
 use clap::Args;
-use ditto_core::terminal::{WARNING, hanging};
+use ditto_host::terminal::{WARNING, hanging};
 use ditto_protocol::task::WorkflowId;
 use serde_json::{Value, json};
 
@@ -26,7 +26,7 @@ use crate::model::units::counted;
 use crate::send::closing::{self, Closing};
 use crate::send::stopping::{self, Revocation};
 use crate::system::{self, PROGRAM, eprintln, println};
-use crate::trial::scheduled;
+use crate::vaults::scheduled;
 
 #[derive(Args)]
 pub(crate) struct CancelOptions {

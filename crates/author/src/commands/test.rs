@@ -1,13 +1,14 @@
 //! `workflow test`: executes what is due on the developer's anvil.
 
-use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_evaluator::Severity;
-use ditto_system::Untrusted;
+use ditto_host::Untrusted;
+use ditto_host::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 
 use crate::anvil::execution::{self, Outcome, Report, TestOptions};
+use crate::chain::run_report;
+use crate::dry_run::log_notes;
 use crate::model::units::{counted, date};
 use crate::system::println;
-use crate::trial::{log_notes, report};
 
 /// The width of a line's label.
 const INDENT: usize = 11;
@@ -43,7 +44,7 @@ fn show(report: &Report) {
     }
     for operation in &report.operations {
         for call in &operation.calls {
-            line(DIM, "call", &report::in_words(call));
+            line(DIM, "call", &run_report::in_words(call));
         }
         line(GOOD, "done", &operation.transaction.to_string());
     }

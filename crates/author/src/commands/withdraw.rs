@@ -7,8 +7,8 @@ use alloy::primitives::{Address, U256};
 use anyhow::Context;
 use clap::Args;
 use ditto_chain::{Rpc, at};
-use ditto_core::address::parse_address;
-use ditto_core::terminal::WARNING;
+use ditto_config::address::parse_address;
+use ditto_host::terminal::WARNING;
 use serde_json::{Value, json};
 
 use crate::chain::block::Block;
@@ -18,8 +18,8 @@ use crate::commands::sending::{NO_ACCOUNT, OwnerCalls, OwnerFlags, as_flag, noth
 use crate::model::amount::{Amount, with_unit};
 use crate::send::stopping;
 use crate::system::{PROGRAM, println};
-use crate::trial::scheduled::entry_point_of;
-use crate::trial::sources;
+use crate::vaults::scheduled::entry_point_of;
+use crate::vaults::sources;
 
 /// Options of `workflow withdraw`.
 #[derive(Args)]

@@ -2,7 +2,7 @@
 
 use alloy::primitives::{I256, U256};
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_system::Untrusted;
+use ditto_host::Untrusted;
 use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{Comparison, Condition, PublishedTrigger, Reading, Trigger};
 use serde_json::Value;

@@ -23,6 +23,7 @@ pub(crate) mod outcome;
 pub(crate) mod payments;
 pub(crate) mod project;
 pub(crate) mod publication;
+pub(crate) mod recorder;
 pub(crate) mod restored;
 pub(crate) mod same_json;
 pub(crate) mod schedule;

@@ -1,8 +1,7 @@
 //! The result of a published workflow's dry run.
 
-use serde::Serialize;
-
 use ditto_sandbox_api::outcome::Outcome;
+use serde::Serialize;
 
 use crate::model::units::counted;
 
@@ -68,7 +67,7 @@ mod tests {
     fn a_failed_read_is_no_failure_of_the_script() {
         let attempt = Attempt {
             block: 7,
-            outcome: Outcome::ReadFailed.kind(),
+            outcome: Outcome::ReadFailed,
             calls: Vec::new(),
             works: false,
             problems: Vec::new(),
@@ -78,6 +77,6 @@ mod tests {
             has_broken_condition: false,
         };
         assert_eq!(attempt.in_words(), "at block 7, its result is unknown, because one of its reads failed");
-        assert_eq!(Attempt { outcome: "threw", ..attempt }.in_words(), "at block 7, it fails");
+        assert_eq!(Attempt { outcome: Outcome::Crashed, ..attempt }.in_words(), "at block 7, it fails");
     }
 }

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use alloy::primitives::{Address, B256, keccak256};
 use anyhow::{Context, bail, ensure};
-use ditto_core::config::ConfigError;
-use ditto_core::text;
+use ditto_config::ConfigError;
+use ditto_host::text;
 
 use crate::model::bundle::{Bundle, Piece, bundle, check_nesting, libraries};
 pub(crate) use crate::model::declared::{Declared, declared};

@@ -1,7 +1,7 @@
 //! For how long a session is open, paused or ended.
 
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
-use ditto_core::terminal::WARNING;
+use ditto_host::terminal::WARNING;
 use ditto_protocol::task::WorkflowId;
 
 use crate::model::state::State;

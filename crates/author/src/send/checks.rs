@@ -6,12 +6,13 @@ use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::Options;
 
 use crate::chain::headroom::{GasFunds, Headroom};
-use crate::chain::nearby::Nearby;
+use crate::chain::local_names::LocalNames;
 use crate::chain::network::Network;
 use crate::chain::open_grants::{self, OpenGrant};
 use crate::chain::run_gas::RunGas;
 use crate::chain::sponsor::Sponsor;
 use crate::chain::{cost, outdated};
+use crate::lint;
 use crate::model::amount::{Amount, ether};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
@@ -20,7 +21,6 @@ use crate::model::{due, project, publication, schedule, wait};
 use crate::send::onchain::{self, Lookup, OnChain};
 use crate::send::plan::{Inputs, Plan, Target};
 use crate::send::{earlier_deployment, in_flight, replaced, similar, suspended, twins};
-use crate::trial::hazards;
 
 /// The chain's state for a publication.
 pub(crate) struct Existing {
@@ -42,7 +42,7 @@ pub(crate) async fn existing(
     decoder: &Decoder,
 ) -> anyhow::Result<Existing> {
     let Network { rpc, contracts, block, .. } = network;
-    hazards::payments::check(manifest, rpc, block.hash).await?;
+    lint::payments::check(manifest, rpc, block.hash).await?;
     let lookup = Lookup { is_new, ..wanted.lookup() };
     let mut found = onchain::read(network, &lookup).await?;
     let mut unsearched = None;
@@ -71,18 +71,18 @@ pub(crate) async fn manifest_warnings(network: &Network, manifest: &Manifest) ->
     let Network { rpc, block, .. } = network;
     let now = due::now();
     let mut messages = schedule::warnings(manifest);
-    if hazards::written::expired(manifest, now).is_none() {
+    if lint::written::expired(manifest, now).is_none() {
         let never = due::not_within_a_year(manifest, &publication::triggers(manifest)?, now);
         messages.extend(Code::NeverDue.warnings(never));
     }
     let called = manifest.policy.allow.iter().filter(|allow| allow.call.is_some()).map(|allow| allow.target);
     let watched = publication::event_filters(manifest).filter(|filter| filter.chain_id == manifest.target_chain);
     let (called, watched) = futures::join!(
-        hazards::chain::check_targets(rpc, block, Code::NoContract, called),
-        hazards::chain::check_targets(rpc, block, Code::InvalidTrigger, watched.map(|filter| filter.emitter))
+        lint::chain::check_targets(rpc, block, Code::NoContract, called),
+        lint::chain::check_targets(rpc, block, Code::InvalidTrigger, watched.map(|filter| filter.emitter))
     );
     messages.extend([called?, watched?].concat());
-    messages.extend(hazards::old_state::check(network, &wait::workflow(manifest)).await);
+    messages.extend(lint::old_state::check(network, &wait::workflow(manifest)).await);
     let cap = manifest.policy.max_fee_per_gas;
     let needed = Amount(U256::from(cost::least_fee(block)));
     if cap < needed {
@@ -96,9 +96,9 @@ pub(crate) async fn manifest_warnings(network: &Network, manifest: &Manifest) ->
 }
 
 /// Compares the plan with the account's other workflows.
-pub(crate) async fn compare(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby) -> Vec<Diagnostic> {
+pub(crate) async fn compare(inputs: Inputs<'_>, plan: &Plan, names: &LocalNames) -> Vec<Diagnostic> {
     let Inputs { network, manifest, found, .. } = inputs;
-    let twins = twins::warnings(network, &plan.wanted, &found.others, nearby).await;
+    let twins = twins::warnings(network, &plan.wanted, &found.others, names).await;
     let (alike, mut warnings): (Vec<u64>, Vec<Diagnostic>) = twins.into_iter().unzip();
     warnings.extend(replaced::under_other_names(manifest, &found.earlier));
     let declared = Options { feeds: manifest.feeds.clone(), ..Options::default() };
@@ -112,7 +112,7 @@ pub(crate) async fn compare(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby) ->
     .await;
     warnings.extend(Code::Outdated.warnings(outdated));
     if plan.publishes.is_some() {
-        warnings.extend(similar::warnings(network, &plan.wanted, &found.others, nearby, &alike).await);
+        warnings.extend(similar::warnings(network, &plan.wanted, &found.others, names, &alike).await);
         warnings.extend(Code::Replaces.warnings(replaced::warnings(inputs, plan).await));
     }
     warnings.extend(Code::InFlight.warnings(in_flight::warnings(inputs, plan).await));

@@ -11,7 +11,7 @@ use ditto_protocol::task::WorkflowId;
 
 use crate::chain::index::{self, Publication};
 use crate::chain::network::Network;
-use crate::chain::published::Found;
+use crate::chain::published::Registered;
 use crate::chain::residence::Residence;
 use crate::chain::{inspect, recent};
 use crate::model::session::Opening;
@@ -37,7 +37,7 @@ pub(crate) enum Closing {
 
 impl Closing {
     /// Decides what to do with the session of a workflow that is or will be cancelled.
-    pub(crate) async fn of(network: &Network, found: &Found) -> Result<Self, RpcError> {
+    pub(crate) async fn of(network: &Network, found: &Registered) -> Result<Self, RpcError> {
         Self::with_editions(network, found, async { Ok(network.clone()) }).await
     }
 
@@ -45,7 +45,7 @@ impl Closing {
     /// other workflows share the session, because their past depends on the editions.
     pub(crate) async fn with_editions(
         network: &Network,
-        found: &Found,
+        found: &Registered,
         complete: impl Future<Output = anyhow::Result<Network>>,
     ) -> Result<Self, RpcError> {
         let residence = Residence::read(network, found.workflow.account).await?;
@@ -61,7 +61,11 @@ impl Closing {
         matches!(self, Self::Ends | Self::Elsewhere { ends: true, .. })
     }
 
-    async fn here(network: &Network, found: &Found, complete: impl Future<Output = anyhow::Result<Network>>) -> Self {
+    async fn here(
+        network: &Network,
+        found: &Registered,
+        complete: impl Future<Output = anyhow::Result<Network>>,
+    ) -> Self {
         if !found.opening(network.block.timestamp).is_some_and(Opening::goes_on) {
             return Self::Closed;
         }
@@ -120,7 +124,7 @@ fn using(workflows: &[WorkflowId]) -> String {
 
 /// The account's other publications under the same session that are not cancelled. Authors may give several workflows
 /// the same `session_key`.
-pub(crate) async fn sharing(network: &Network, found: &Found) -> anyhow::Result<Vec<Publication>> {
+pub(crate) async fn sharing(network: &Network, found: &Registered) -> anyhow::Result<Vec<Publication>> {
     let mut all = index::from_state(network, found.workflow.account).await?;
     all.retain(|other| {
         !other.cancelled && other.id != found.id && other.workflow.sessionKey == found.workflow.sessionKey
@@ -131,7 +135,7 @@ pub(crate) async fn sharing(network: &Network, found: &Found) -> anyhow::Result<
 /// The workflows that share the session and have not ended.
 async fn other_users(
     network: &Network,
-    found: &Found,
+    found: &Registered,
     complete: impl Future<Output = anyhow::Result<Network>>,
 ) -> anyhow::Result<Vec<WorkflowId>> {
     let others = sharing(network, found).await?;
@@ -142,7 +146,7 @@ async fn other_users(
     let mut running = Vec::new();
     for other in others {
         let other =
-            Found { id: other.id, workflow: other.workflow, cancelled: false, published_at: 0, ..found.clone() };
+            Registered { id: other.id, workflow: other.workflow, cancelled: false, published_at: 0, ..found.clone() };
         if Box::pin(inspect::may_run(&network, &other)).await {
             running.push(other.id);
         }

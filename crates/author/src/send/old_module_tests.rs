@@ -15,7 +15,7 @@ use ditto_sandbox_api::Call;
 use serde_json::{Value, json};
 
 use crate::chain::network::Network;
-use crate::chain::published::Found;
+use crate::chain::published::Registered;
 use crate::chain::revision::{call, supersede};
 use crate::fixtures::{ENTRY_POINT, GOOD, MODULE, call_data, endpoint, load, network, returned, revert, twice};
 use crate::send::closing::Closing;
@@ -165,7 +165,7 @@ async fn an_owner_revokes_on_an_old_network() {
 async fn an_owner_pauses_and_cancels_on_an_old_network() {
     for release in [Release::First, Release::Second] {
         let network = old_network(release);
-        let found = Found { session: Some(session(KEYS[0])), ..twice() };
+        let found = Registered { session: Some(session(KEYS[0])), ..twice() };
         let pause = stopping::pause(&network, &found, Some(5_000)).await.unwrap();
         let [paused] = &calls_of::<enableSessionCall>(MODULE, &pause.calls)[..] else { panic!("{:?}", pause.calls) };
         assert_eq!(paused.session, Session { validAfter: Uint::from(5_000), ..session(KEYS[0]) });

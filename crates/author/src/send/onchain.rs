@@ -14,7 +14,7 @@ use futures::{FutureExt, TryFutureExt};
 
 use crate::chain::index::{Publication, published};
 use crate::chain::network::Network;
-use crate::chain::published::{Found, surrounded};
+use crate::chain::published::{Registered, surrounded};
 use crate::chain::{cost, daily_budgets, wallet};
 use crate::model::manifest::KeyError;
 use crate::send::modules;
@@ -121,7 +121,7 @@ pub(crate) async fn read(network: &Network, lookup: &Lookup) -> anyhow::Result<O
 }
 
 /// Reads the session, policy and funds of a publication.
-pub(crate) async fn with_session(network: &Network, publication: &Publication) -> anyhow::Result<Found> {
+pub(crate) async fn with_session(network: &Network, publication: &Publication) -> anyhow::Result<Registered> {
     surrounded(network, publication.id, publication.workflow.clone(), publication.cancelled, None).await
 }
 

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use alloy::primitives::{Address, U256};
 use clap::Args;
-use ditto_core::address::parse_address;
+use ditto_config::address::parse_address;
 use ditto_evaluator::Code;
 
 use crate::chain::feeds::FeedFlags;
@@ -89,7 +89,7 @@ pub(crate) struct PublishOptions {
     #[arg(long)]
     pub json: bool,
     /// Set one key of the manifest. Repeatable
-    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::config::parse_key_value)]
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_config::parse_key_value)]
     pub overrides: Vec<(String, String)>,
 }
 

@@ -6,7 +6,7 @@ use alloy::primitives::{Address, B256};
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, bail};
 use ditto_chain::Rpc;
-use ditto_core::keystore::{KeyKind, SecretSource};
+use ditto_keys::keystore::{KeyKind, SecretSource};
 
 use crate::chain::account;
 use crate::send::options::SigningFlags;

@@ -8,6 +8,7 @@ use crate::chain::block::Block;
 use crate::chain::cost;
 use crate::chain::headroom::Headroom;
 use crate::chain::rehearsal::Change;
+use crate::dry_run::expected::Expected;
 use crate::model::amount::{Amount, ether};
 use crate::model::decoder::Decoder;
 use crate::model::grant::MANAGER;
@@ -19,7 +20,6 @@ use crate::model::{due, limits, sentence};
 use crate::send::onchain::OnChain;
 use crate::send::preview::Preview;
 use crate::send::retries::Retries;
-use crate::trial::expected::Expected;
 
 /// The inputs of a summary.
 #[derive(Clone, Copy)]

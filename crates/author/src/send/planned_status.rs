@@ -3,7 +3,7 @@
 use anyhow::Context;
 
 use crate::chain::inspect::{self, WorkflowStatus};
-use crate::chain::published::Found;
+use crate::chain::published::Registered;
 use crate::send::onchain::OnChain;
 use crate::send::plan::{Inputs, Plan};
 
@@ -17,7 +17,7 @@ pub(super) async fn read(inputs: Inputs<'_>, plan: &Plan) -> anyhow::Result<Work
         None => (0, plan.publishes.clone().context("the plan has no workflow")?),
     };
     let OnChain { deposit, balance, .. } = *found;
-    let new = Found {
+    let new = Registered {
         id,
         workflow,
         cancelled: false,

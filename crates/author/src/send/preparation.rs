@@ -15,12 +15,15 @@ use serde_json::json;
 use crate::chain::block::{Block, Rules};
 use crate::chain::cache::Cache;
 use crate::chain::headroom::GasFunds;
-use crate::chain::nearby::Nearby;
+use crate::chain::local_names::LocalNames;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
 use crate::chain::open_grants::{self, OpenGrant};
 use crate::chain::wallet::{self, Wallet};
 use crate::chain::{following, pruning, rehearsal, support};
+use crate::dry_run::{ScriptRunner, attempt, expected};
+use crate::lint;
+use crate::lint::compile::build;
 use crate::model::decoder::Decoder;
 use crate::model::limits;
 use crate::model::manifest::{Form, Manifest};
@@ -36,8 +39,6 @@ use crate::send::preview::Preview;
 use crate::send::steps::Steps;
 use crate::send::{network_override, operation, owner, planned_status};
 use crate::system::PROGRAM;
-use crate::trial::compile::build;
-use crate::trial::{ScriptRunner, attempt, expected, hazards};
 
 /// The key that signs the account's operation, and the one that sends the transactions.
 pub(crate) struct Keys {
@@ -86,9 +87,9 @@ pub(crate) enum AccountState {
 }
 
 impl Review {
-    pub(crate) async fn read(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby, account: AccountState) -> Self {
+    pub(crate) async fn read(inputs: Inputs<'_>, plan: &Plan, names: &LocalNames, account: AccountState) -> Self {
         let Inputs { network, manifest, .. } = inputs;
-        let mut compared = checks::compare(inputs, plan, nearby).await;
+        let mut compared = checks::compare(inputs, plan, names).await;
         let status = planned_status::read(inputs, plan).await;
         let first_run = FirstRun::estimate(inputs, plan, &status).await;
         let count = Count::of(manifest, status.as_ref().ok());
@@ -165,7 +166,8 @@ impl Prepared {
         warnings.extend(unsearched.into_iter().chain(suspended).chain(plan.warnings.clone()));
         warnings.extend(Code::FeeLimit.warnings(steps.above_fee_cap(&network)));
         warnings.extend(Code::EndpointIncomplete.warnings(pruning::warning(&network).await));
-        let review = Box::pin(Review::read(inputs, &plan, &Nearby::around(&project.dir), AccountState::Deployed)).await;
+        let review =
+            Box::pin(Review::read(inputs, &plan, &LocalNames::around(&project.dir), AccountState::Deployed)).await;
         warnings.extend(review.compared);
         warnings.extend(review.shared_grant);
         warnings.extend(review.other_grants.iter().map(|other| other.warning(&network.flags)));
@@ -351,12 +353,12 @@ async fn mistakes(project: &mut Project, network: &Network) -> anyhow::Result<Ve
             project.code = written;
         }
     }
-    let found = hazards::find(project).into_iter().map(|hazard| hazard.diagnostic(project));
+    let found = lint::find(project).into_iter().map(|hazard| hazard.diagnostic(project));
     let (wrong, mut messages): (Vec<_>, Vec<_>) = found.partition(Diagnostic::is_error);
     if !wrong.is_empty() {
         bail!("{}\n`{PROGRAM} check` shows where", rendered(&wrong).join("\n"));
     }
     messages.extend(checks::manifest_warnings(network, &project.manifest).await?);
-    messages.extend(hazards::chain::check_project(project, rpc, block).await);
+    messages.extend(lint::chain::check_project(project, rpc, block).await);
     Ok(messages)
 }

@@ -6,11 +6,11 @@ use alloy::primitives::Address;
 use serde_json::{Value, json};
 
 use crate::chain::network::Network;
+use crate::chain::recipients::Received;
 use crate::chain::rehearsal;
+use crate::chain::run_report::{self, CallReport};
+use crate::dry_run::expected::Effects;
 use crate::model::tokens::Unit;
-use crate::trial::expected::Effects;
-use crate::trial::recipients::Received;
-use crate::trial::report::{self, CallReport};
 
 /// Most calls, recipients, and addresses of one call that the text names. JSON has all.
 const SHOWN: usize = 20;
@@ -75,7 +75,7 @@ fn shortened<T>(all: &[T], in_words: impl Fn(&T) -> String) -> impl Iterator<Ite
 
 /// Describes a call, with the addresses that its text leaves out: declared steps are published without signatures.
 fn call(call: &CallReport) -> String {
-    let text = report::in_words(call);
+    let text = run_report::in_words(call);
     // An amount has more leading zeros, and a hash has none.
     let is_address = |word: &&[u8; 32]| word[..12] == [0; 12] && word[12..16] != [0; 4];
     let words = call.data.get(4..).unwrap_or_default().as_chunks::<32>().0;

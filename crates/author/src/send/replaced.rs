@@ -11,14 +11,13 @@ use ditto_workflow::registry::options::for_script;
 use serde_json::Value;
 
 use crate::chain::index::Publication;
-use crate::chain::published;
+use crate::chain::{published, run_report};
 use crate::model::decoder::Decoder;
 use crate::model::grant::Grant;
 use crate::model::manifest::Manifest;
 use crate::send::fingerprint::Fingerprint;
 use crate::send::onchain;
 use crate::send::plan::{Inputs, Plan, read_options};
-use crate::trial::report;
 
 /// Maximum number of differences of a kind that are listed.
 const LISTED: usize = 4;
@@ -125,7 +124,7 @@ fn changed_steps(before: &[u8], now: &[u8], decoder: &Decoder) -> Vec<String> {
         let mut calls = declared_calls(code).and_then(Result::ok).unwrap_or_default();
         // The author did not write this step.
         calls.retain(|call| Grant::redeemed_by(call).is_none());
-        report::of_calls(&calls, decoder).iter().map(crate::trial::report::in_words).collect()
+        run_report::of_calls(&calls, decoder).iter().map(crate::chain::run_report::in_words).collect()
     };
     let before = read(before);
     let now = read(now);

@@ -7,7 +7,7 @@ use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_workflow::policy;
 
 use crate::chain::index::Publication;
-use crate::chain::nearby::Nearby;
+use crate::chain::local_names::LocalNames;
 use crate::chain::network::Network;
 use crate::chain::{inspect, published};
 use crate::model::sentence;
@@ -24,7 +24,7 @@ pub(crate) async fn warnings(
     network: &Network,
     wanted: &Target,
     others: &[Publication],
-    nearby: &Nearby,
+    names: &LocalNames,
     reported: &[u64],
 ) -> Vec<Diagnostic> {
     let own = policy::read(&wanted.policy).ok();
@@ -42,7 +42,7 @@ pub(crate) async fn warnings(
         let Some(shared) = fingerprint.shared(&Fingerprint::new(&found.workflow, &code, found.policy.as_ref())) else {
             continue;
         };
-        let name = nearby.name(&found);
+        let name = names.name(&found);
         if inspect::may_run(network, &found).await {
             messages.push(describe(other.id, name.as_deref(), &shared, &network.flags));
         }

@@ -15,7 +15,7 @@ use ditto_sandbox_api::Call;
 
 use crate::chain::network::Network;
 use crate::chain::owners::optional;
-use crate::chain::published::Found;
+use crate::chain::published::Registered;
 use crate::chain::residence::Residence;
 use crate::chain::revision;
 use crate::model::amount::Amount;
@@ -38,7 +38,7 @@ pub(crate) struct Pause {
     pub is_unchanged: bool,
 }
 
-pub(crate) async fn pause(network: &Network, found: &Found, until: Option<u64>) -> anyhow::Result<Pause> {
+pub(crate) async fn pause(network: &Network, found: &Registered, until: Option<u64>) -> anyhow::Result<Pause> {
     let account = found.workflow.account;
     let session = session(network, found).await?;
     let wrong = |problem: String| ManifestError::new("until", problem);
@@ -63,7 +63,7 @@ pub(crate) async fn pause(network: &Network, found: &Found, until: Option<u64>) 
 }
 
 /// No calls if it is not paused.
-pub(crate) async fn resume(network: &Network, found: &Found) -> anyhow::Result<Vec<Call>> {
+pub(crate) async fn resume(network: &Network, found: &Registered) -> anyhow::Result<Vec<Call>> {
     let session = session(network, found).await?;
     if session.validAfter.to::<u64>() <= network.block.timestamp {
         return Ok(Vec::new());
@@ -72,7 +72,7 @@ pub(crate) async fn resume(network: &Network, found: &Found) -> anyhow::Result<V
 }
 
 /// The workflow's session, or an error that says why there is none to pause or resume.
-async fn session<'a>(network: &Network, found: &'a Found) -> anyhow::Result<&'a Session> {
+async fn session<'a>(network: &Network, found: &'a Registered) -> anyhow::Result<&'a Session> {
     let problem = match &found.session {
         _ if found.cancelled => format!("workflow {} is cancelled", found.id),
         Some(session) => return Ok(session),
@@ -85,7 +85,7 @@ async fn session<'a>(network: &Network, found: &'a Found) -> anyhow::Result<&'a 
 }
 
 /// No calls if it is cancelled, and its session needs no closing.
-pub(crate) async fn cancel(network: &Network, found: &Found, closing: &Closing) -> anyhow::Result<Vec<Call>> {
+pub(crate) async fn cancel(network: &Network, found: &Registered, closing: &Closing) -> anyhow::Result<Vec<Call>> {
     let cancels = (!found.cancelled).then(|| revision::call(network.contracts.registry, &cancelCall { id: found.id }));
     let account = found.workflow.account;
     let key = found.workflow.sessionKey;

@@ -17,12 +17,13 @@ use crate::chain::history::Chains;
 use crate::chain::index::Publication;
 use crate::chain::network::Network;
 use crate::chain::{inspect, publication_time};
+use crate::dry_run::script_run::RunScript;
 use crate::model::decoder::Decoder;
 use crate::model::due::SHORTEST_DAY;
 use crate::model::state::State;
 use crate::model::units::date;
 use crate::send::onchain;
-use crate::trial::assessment::{RunScript, Scope, open_run};
+use crate::status::{Scope, open_run};
 
 pub(super) const LATER: &str = "Publish this when the run has ended";
 const OLDER_LOGS: &str = "Publish it through an endpoint that keeps older logs";

@@ -9,9 +9,9 @@ use serde_json::Value;
 
 use crate::chain::index::Publication;
 use crate::chain::inspect;
-use crate::chain::nearby::Nearby;
+use crate::chain::local_names::LocalNames;
 use crate::chain::network::Network;
-use crate::chain::published::{self, Found};
+use crate::chain::published::{self, Registered};
 use crate::send::onchain;
 use crate::send::plan::Target;
 use crate::system::PROGRAM;
@@ -33,7 +33,7 @@ pub(crate) async fn warnings(
     network: &Network,
     wanted: &Target,
     others: &[Publication],
-    nearby: &Nearby,
+    names: &LocalNames,
 ) -> Vec<(u64, Diagnostic)> {
     let parties = parties_of_calls(&wanted.code);
     let mut messages = Vec::new();
@@ -58,7 +58,7 @@ pub(crate) async fn warnings(
         let is_alike =
             same_code || parties_of_calls(&published::code(network, &found).await.unwrap_or_default()) == parties;
         if is_alike && inspect::may_run(network, &found).await {
-            messages.push((other.id, describe(network, nearby, &found, how)));
+            messages.push((other.id, describe(network, names, &found, how)));
         }
     }
     messages
@@ -104,10 +104,10 @@ fn parties_of_calls(code: &[u8]) -> Option<Vec<(Address, Vec<u8>)>> {
     Some(reduced.collect())
 }
 
-fn describe(network: &Network, nearby: &Nearby, found: &Found, how: Alike) -> Diagnostic {
+fn describe(network: &Network, names: &LocalNames, found: &Registered, how: Alike) -> Diagnostic {
     let id = found.id;
     let flags = &network.flags;
-    let name = nearby.name(found).map_or_else(String::new, |name| format!(" ({name})"));
+    let name = names.name(found).map_or_else(String::new, |name| format!(" ({name})"));
     let same = match how {
         Alike::Wholly => "does the same",
         Alike::InParties => "does the same with other amounts",

@@ -7,9 +7,9 @@ mod native;
 mod wasm;
 
 use alloy::primitives::{Address, Bytes, U256};
-use ditto_core::config::{ConfigError, Layers};
-// This module is the crate's facade for `ditto_system`, whose items differ between the targets.
-pub(crate) use ditto_system::*;
+use ditto_config::{ConfigError, Layers};
+// This module is the crate's facade for `ditto_host`, whose items differ between the targets.
+pub(crate) use ditto_host::*;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use native::{PROGRAM, compile_module, program_dirs, replace, run, trace};
 #[cfg(target_family = "wasm")]
@@ -51,7 +51,7 @@ pub(crate) fn is_empty_dir(path: &std::path::Path) -> bool {
 }
 
 pub(crate) fn read_text(path: &std::path::Path) -> std::io::Result<String> {
-    ditto_core::text::of(&read(path)?)
+    ditto_host::text::of(&read(path)?)
 }
 
 /// Configuration layers with this file as the first one.

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::Command;
 
 use ditto_chain::{Request, Rpc};
-pub(crate) use ditto_core::keystore::replace;
+pub(crate) use ditto_keys::keystore::replace;
 pub(crate) use ditto_sandbox::compile_module;
 
 use super::{End, Output, TracedCall};

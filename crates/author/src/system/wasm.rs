@@ -4,8 +4,8 @@ use std::io::Result;
 use std::path::Path;
 
 use ditto_chain::{Request, Rpc};
+use ditto_host::{host, rename, write};
 use ditto_sandbox_api::outcome::Outcome;
-use ditto_system::{host, rename, write};
 use serde_json::json;
 
 use super::{Output, TracedCall};

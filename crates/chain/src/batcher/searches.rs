@@ -20,9 +20,9 @@ use tokio::sync::oneshot;
 use self::group::{Found, Group, Search, groups};
 use self::progress::{Kept, Progress};
 use super::widening::{Wide, Widening};
-use crate::arrivals::{Arrivals, Hold};
-use crate::outage::is_filters_fault;
-use crate::pager::page_blocks;
+use crate::logs::outage::is_filters_fault;
+use crate::logs::pager::page_blocks;
+use crate::rpc::arrivals::{Arrivals, Hold};
 use crate::{Batcher, LogFilter, RpcError};
 
 /// How long a search waits for others.

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use alloy::primitives::{Address, B256};
 
 use crate::LogFilter;
-use crate::logs::cache::RECENT;
+use crate::wire::log_filter::cache::RECENT;
 
 /// Most values in a list. geth accepts 1,000.
 pub(super) const ALTERNATIVES: usize = 500;

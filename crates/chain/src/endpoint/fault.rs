@@ -5,9 +5,9 @@ use std::time::Duration;
 use alloy::transports::http::reqwest::{self, StatusCode, Url};
 
 use super::quoting::quote;
-use crate::http;
-use crate::obstacle::Obstacle;
-use crate::request::RATE_LIMITED;
+use crate::wire::http;
+use crate::wire::obstacle::Obstacle;
+use crate::wire::request::RATE_LIMITED;
 
 /// The body with which geth and its forks refuse a host name (`node/rpcstack.go`).
 const INVALID_HOST: &[u8] = b"invalid host specified";

@@ -6,8 +6,8 @@ use alloy::primitives::U64;
 use serde::Deserialize;
 
 use super::Endpoint;
-use crate::health::PauseReason;
-use crate::logs::cache::RECENT;
+use crate::endpoint::health::PauseReason;
+use crate::wire::log_filter::cache::RECENT;
 use crate::{Anchor, Request};
 
 /// A block that was found complete is trusted this long. Its logs can be a megabyte.

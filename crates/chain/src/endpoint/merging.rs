@@ -16,7 +16,7 @@ struct Waiting<R> {
 }
 
 /// The waiting batches, oldest first. `R` is the reply to one request.
-pub(super) struct Queue<R = crate::jsonrpc::Reply> {
+pub(super) struct Queue<R = crate::wire::jsonrpc::Reply> {
     batch_bytes: usize,
     waiting: Mutex<VecDeque<Waiting<R>>>,
 }

@@ -1,4 +1,4 @@
-//! Sends requests for state with a [proof of their block](crate::block_proof).
+//! Sends requests for state with a [proof of their block](crate::endpoint::block_proof).
 //!
 //! A batch stays one round trip. Another one is needed only for a header that is not cached, for the code of a new sender,
 //! and to learn why a call halts.
@@ -9,8 +9,8 @@ use serde_json::value::RawValue;
 
 use super::{Endpoint, Fault};
 use crate::Request;
-use crate::block_proof::{BlockProofs, Link, Proved, StateRead, confirmed_halt};
-use crate::jsonrpc::Reply;
+use crate::endpoint::block_proof::{BlockProofs, Link, Proved, StateRead, confirmed_halt};
+use crate::wire::jsonrpc::Reply;
 
 /// One request of a batch.
 enum Entry<'a> {

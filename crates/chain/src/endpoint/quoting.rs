@@ -1,7 +1,7 @@
 //! Quotes an endpoint's error text without credentials. Some providers repeat the request's URL or key in their errors.
 
 use alloy::transports::http::reqwest::Url;
-use ditto_system::Untrusted;
+use ditto_host::Untrusted;
 
 /// Most characters of a quote.
 const LONGEST: usize = 200;

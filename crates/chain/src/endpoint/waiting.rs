@@ -7,8 +7,8 @@ use tokio::time::Instant;
 
 use super::{Endpoint, Fault, Sending, guards};
 use crate::Request;
-use crate::health::PauseReason;
-use crate::jsonrpc::Reply;
+use crate::endpoint::health::PauseReason;
+use crate::wire::jsonrpc::Reply;
 
 /// Answers that take this much longer than the quickest ones have queued at the node.
 const QUEUEING: Duration = Duration::from_millis(50);

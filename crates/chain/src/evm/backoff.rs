@@ -3,7 +3,7 @@
 
 use std::time::{Duration, Instant};
 
-use ditto_runtime::backoff::Exponential;
+use ditto_daemon::backoff::Exponential;
 use parking_lot::Mutex;
 
 /// Consecutive failures before the first back-off: a block may be reorganised away, or a node restarted.

@@ -9,7 +9,7 @@ use serde_json::value::RawValue;
 use super::source::{LoadError, Source};
 use crate::Request;
 use crate::endpoint::{Sending, next};
-use crate::jsonrpc::Reply;
+use crate::wire::jsonrpc::Reply;
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Client {

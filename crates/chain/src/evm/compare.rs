@@ -8,8 +8,8 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use alloy::primitives::{Address, Bytes};
+use ditto_daemon::cache::Cache;
 use ditto_evm::Call;
-use ditto_runtime::cache::Cache;
 use metrics::Counter;
 use tokio::sync::Semaphore;
 
@@ -17,9 +17,8 @@ use super::pinned::Pinned;
 use super::rounds::Rounds;
 use super::source::Source;
 use super::{Evm, LEARNING_ROUNDS, ROUNDS, Returned};
-use crate::endpoint::Sending;
-use crate::endpoint::{Endpoint, next};
-use crate::jsonrpc::Reply;
+use crate::endpoint::{Endpoint, Sending, next};
+use crate::wire::jsonrpc::Reply;
 use crate::{Request, RpcError};
 
 /// Most concurrent comparisons, so that they do not crowd out other requests.

@@ -14,7 +14,7 @@ use serde_json::value::RawValue;
 
 use super::source::{LoadError, Source};
 use crate::Request;
-use crate::state_calls::{READ_ACCOUNTS, READ_CODES, accounts_request, slots_request, split_codes};
+use crate::wire::state_calls::{READ_ACCOUNTS, READ_CODES, accounts_request, slots_request, split_codes};
 
 /// An unused address for the code that reads. Calls place code at others, whose storage may have to be read.
 pub(super) const READER: Address = address!("d177000000000000000000000000000000000003");

@@ -35,9 +35,10 @@ use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes};
 use ditto_evm::{Block, Call, Code, Elsewhere, GasProfile, Limits, Rules, StateKey, Step};
+pub use layouts::Sender;
 use metrics::Counter;
 use parking_lot::Mutex;
-
+pub use support::OwnCalls;
 use tokio::sync::{OnceCell, Semaphore};
 use tokio_util::task::AbortOnDropHandle;
 
@@ -52,15 +53,12 @@ use self::processors::Processors;
 use self::proofs::{Claim, Proof, ProofTarget};
 use self::rounds::{Answered, Ended, Rounds};
 use self::source::{LoadError, Source};
-use super::endpoint::Endpoint;
-use super::headers::Headers;
-use super::slow::Slow;
-use super::state_calls::as_call;
-use super::{Anchor, Answer, Request, RpcError};
-
 use crate::config::{CallsAt, EvmConfig};
-pub use layouts::Sender;
-pub use support::OwnCalls;
+use crate::endpoint::Endpoint;
+use crate::wire::headers::Headers;
+use crate::wire::slow::Slow;
+use crate::wire::state_calls::as_call;
+use crate::{Anchor, Answer, Request, RpcError};
 
 /// Pins whose state is kept: those of the slots in progress, and of operations that are still valid.
 const PINS: usize = 6;
@@ -87,7 +85,7 @@ const MAX_OVERRIDE_CODES: usize = 16;
 const PINS_WITHOUT_PROOF: u64 = 100;
 
 /// A chain's calls in this process.
-pub(super) struct Evm {
+pub(crate) struct Evm {
     chain: u64,
     batch_bytes: usize,
     headers: Arc<Headers>,

@@ -22,7 +22,7 @@ impl Processors {
     ///
     /// A job whose caller has given up does not begin. Each caller waits for its job, which bounds the pool's queue.
     pub(crate) async fn run<T: Send + 'static>(&self, job: impl FnOnce() -> T + Send + 'static) -> Option<T> {
-        if !ditto_runtime::threads::enabled() {
+        if !ditto_daemon::threads::enabled() {
             return Some(job());
         }
         let start = || {

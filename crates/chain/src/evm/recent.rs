@@ -9,8 +9,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use alloy::primitives::Address;
 use alloy::primitives::map::HashMap;
+use ditto_daemon::cache::Cache;
 use ditto_evm::StateKey;
-use ditto_runtime::cache::Cache;
 use parking_lot::Mutex;
 
 use super::layouts::{Layouts, SLOTS, Sender};

@@ -6,11 +6,11 @@ use alloy::primitives::B256;
 use metrics::Counter;
 use serde_json::value::RawValue;
 
-use crate::behind::{is_behind, lag_pauses};
 use crate::endpoint::{Endpoint, Fault, Sending, batches, next};
-use crate::jsonrpc::Reply;
-use crate::obstacle::Obstacle;
-use crate::request::{RATE_LIMITED, cut};
+use crate::wire::behind::{is_behind, lag_pauses};
+use crate::wire::jsonrpc::Reply;
+use crate::wire::obstacle::Obstacle;
+use crate::wire::request::{RATE_LIMITED, cut};
 use crate::{Request, RpcError};
 
 /// Why an endpoint did not deliver a block's state.

@@ -11,8 +11,8 @@ use super::client::{Client, detect_client};
 use super::load::{ENTRIES_PER_REQUEST, READER};
 use super::proofs::Proof;
 use crate::endpoint::Endpoint;
-use crate::request::decode;
-use crate::state_calls::slots_request;
+use crate::wire::request::decode;
+use crate::wire::state_calls::slots_request;
 use crate::{Anchor, Answer, Request, RpcError, at};
 
 /// A node's support for local execution.

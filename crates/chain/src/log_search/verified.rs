@@ -3,8 +3,8 @@
 use alloy::eips::BlockNumHash;
 use alloy::rpc::types::Log;
 
-use crate::log_reader::Reader;
-use crate::pager::{End, Pager};
+use crate::logs::log_reader::Reader;
+use crate::logs::pager::{End, Pager};
 use crate::{Batcher, LogEntry, LogFilter, Rpc, RpcError};
 
 /// The logs from a filter's first block up to `last`.

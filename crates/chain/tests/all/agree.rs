@@ -4,7 +4,7 @@ use std::assert_matches;
 
 use alloy::primitives::{Address, B256};
 use ditto_chain::{Batcher, Heads, Request, Rpc, RpcConfigError, RpcError};
-use ditto_core::telemetry::measured;
+use ditto_telemetry::measured;
 use tokio_util::sync::CancellationToken;
 
 use crate::proxy::{Anvil, GENESIS, Mischief, Proxy};
@@ -128,7 +128,7 @@ async fn without_a_vote_another_fork_still_gives_no_answers() {
 #[test_fork::fork]
 async fn an_endpoint_may_come_up_later() {
     let anvil = Anvil::start(0).await;
-    let port = ditto_runtime::ports::free_port().unwrap();
+    let port = ditto_daemon::ports::free_port().unwrap();
     let endpoint = format!("127.0.0.1:{port}");
     let up = || measured("ditto_rpc_endpoint_up", &[("endpoint", &endpoint)]);
     let failures = || measured("ditto_rpc_failures_total", &[("endpoint", &endpoint), ("kind", "unreachable")]);

@@ -183,7 +183,7 @@ async fn no_error_shows_a_credential() {
     let proxy = Proxy::start(&anvil).await;
     let mut config = config(&[&proxy]);
     let closed =
-        format!("http://user:SECRET@127.0.0.1:{}/SECRET?key=SECRET", ditto_runtime::ports::free_port().unwrap());
+        format!("http://user:SECRET@127.0.0.1:{}/SECRET?key=SECRET", ditto_daemon::ports::free_port().unwrap());
     config.rpc = vec![closed.as_str().into(), format!("{}/SECRET", proxy.url).as_str().into()];
     for mischief in
         [Mischief::Status(500), Mischief::Garbage("no".into()), Mischief::Padded(1 << 20), Mischief::Status(429)]

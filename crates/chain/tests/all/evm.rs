@@ -7,8 +7,8 @@ use alloy::primitives::{Address, B256, Bytes, U256, address, keccak256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::EntryPoint::getNonceCall;
 use ditto_chain::{Anchor, Batcher, CallsAt, ChainConfig, Heads, Request, Rpc, Sender, at};
-use ditto_core::telemetry::measured;
 use ditto_protocol::userop::{nonce_keys, nonce_slot};
+use ditto_telemetry::measured;
 use serde_json::{Value, json};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
@@ -332,7 +332,7 @@ async fn a_node_whose_state_the_header_contradicts_delivers_none_any_more() {
 
     let mut mirror = rpc.mirror(0);
     mirror.advance((2, second).into()).await.unwrap();
-    mirror.run(vec![crate::mirror::call(1, 0, 1)], ditto_runtime::stage::Deadline::NONE).await;
+    mirror.run(vec![crate::mirror::call(1, 0, 1)], ditto_daemon::stage::Deadline::NONE).await;
     assert!(mirror.entries() > 0);
 
     // Of slot 1.
@@ -354,7 +354,7 @@ async fn a_node_whose_state_the_header_contradicts_delivers_none_any_more() {
 
 #[tokio::test]
 async fn nonces_from_storage_equal_those_that_the_entry_point_returns() {
-    let artifact = ditto_testing::npm::find("@account-abstraction/contracts/artifacts/EntryPoint.json").unwrap();
+    let artifact = ditto_fixtures::npm::find("@account-abstraction/contracts/artifacts/EntryPoint.json").unwrap();
     let artifact: Value = serde_json::from_slice(&std::fs::read(artifact).unwrap()).unwrap();
     let anvil = Anvil::start(0).await;
     anvil.ask("anvil_setCode", json!([CONTRACT, artifact["deployedBytecode"]])).await;

@@ -4,7 +4,7 @@ use std::assert_matches;
 
 use alloy::primitives::Address;
 use ditto_chain::{Batcher, Heads, Rpc, RpcConfigError, RpcError};
-use ditto_core::telemetry::measured;
+use ditto_telemetry::measured;
 use futures::future::join_all;
 use tokio_util::sync::CancellationToken;
 

@@ -10,7 +10,7 @@ use alloy::rpc::types::Header;
 use alloy::transports::http::reqwest;
 use ditto_chain::mirror::{ChangeSource, Job, Mirror, Query, Ran};
 use ditto_chain::{Anchor, CallsAt, Request, Rpc};
-use ditto_runtime::stage::Deadline;
+use ditto_daemon::stage::Deadline;
 use serde_json::{Value, json};
 
 use crate::proxy::{Anvil, Mischief, Proxy};

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use alloy::primitives::Bytes;
 use ditto_chain::mirror::Ran;
 use ditto_chain::{Request, RpcError};
-use ditto_runtime::stage::Deadline;
+use ditto_daemon::stage::Deadline;
 use futures::future::join_all;
 use rand::prelude::*;
 use serde_json::json;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use ditto_chain::RpcUrl;
-use ditto_core::telemetry::{Metrics, measured};
+use ditto_telemetry::{Metrics, measured};
 
 use crate::proxy::{Anvil, Mischief, Proxy};
 use crate::{LONG, balance, config, rpc};

@@ -16,9 +16,9 @@ async fn mine(rpc: &Rpc, time: u64) {
 #[tokio::test]
 #[test_fork::fork]
 async fn blocks_arrive_without_polling_also_after_a_restart_of_the_node() {
-    let subscribed = || ditto_core::telemetry::measured("ditto_chain_subscribed", &[("chain", "31337")]);
+    let subscribed = || ditto_telemetry::measured("ditto_chain_subscribed", &[("chain", "31337")]);
     assert!(subscribed() >= 0.0, "this installs the recorder");
-    let port = ditto_runtime::ports::free_port().unwrap();
+    let port = ditto_daemon::ports::free_port().unwrap();
     let start = || Anvil::start_at(port, "--no-mining --timestamp 1000");
     let (mut anvil, stop) = (start(), CancellationToken::new());
     // The first endpoint has no WebSockets.

@@ -6,14 +6,14 @@ mod departures;
 mod revision;
 
 use alloy::primitives::{Address, B256, U256};
-use ditto_core::telemetry::measured;
 use ditto_executor::checks::{Check, Records};
 use ditto_executor::contracts::DittoEntryPoint::{deregisterOperatorFromAVSCall, registerWorkflowCall};
 use ditto_executor::contracts::Workflow;
 use ditto_executor::situation::Slot;
 use ditto_executor::verdict::Idle;
+use ditto_fixtures::entry_point::REWARD;
 use ditto_harness::executor::{self as support, Fixture, GWEI};
-use ditto_testing::entry_point::REWARD;
+use ditto_telemetry::measured;
 
 const PAYEE: Address = Address::repeat_byte(0x77);
 const LATER: u64 = 4_000_000_000;

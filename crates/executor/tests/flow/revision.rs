@@ -3,11 +3,11 @@
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::ChainConfig;
-use ditto_core::telemetry::{Readiness, measured};
 use ditto_executor::config::ExecutorConfig;
 use ditto_executor::service::Executor;
+use ditto_fixtures::entry_point::{callsCall, cancelCall};
 use ditto_harness::executor::{CHAIN, Fixture, GWEI, OWNER};
-use ditto_testing::entry_point::{callsCall, cancelCall};
+use ditto_telemetry::{Readiness, measured};
 use serde_json::{Value, json};
 
 use crate::{LATER, PAYEE};

@@ -8,8 +8,8 @@ use alloy::primitives::{Address, Bytes, U256};
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_core::address::parse_address;
-use ditto_core::exposed::shown;
+use ditto_config::address::parse_address;
+use ditto_host::exposed::shown;
 use ditto_tx::sender::{Intent, Sender};
 use futures::{StreamExt, TryStreamExt, stream};
 

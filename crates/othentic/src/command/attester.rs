@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use alloy::primitives::{Address, B256};
 use anyhow::Context;
 use clap::Args;
-use ditto_core::address::parse_address;
+use ditto_config::address::parse_address;
 use serde_json::json;
 
 use super::options::{PrivateKey, TaskOptions};
@@ -107,5 +107,5 @@ pub(super) fn vote(options: &VoteOptions) -> anyhow::Result<()> {
 
 /// Independent of the working directory and of the key file's location, so that copies of a key share one journal.
 fn default_state_dir() -> Option<PathBuf> {
-    ditto_runtime::state_home("ditto-othentic")
+    ditto_daemon::state_home("ditto-othentic")
 }

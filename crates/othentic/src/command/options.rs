@@ -7,9 +7,9 @@ use alloy::primitives::Address;
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::{anyhow, bail};
 use clap::Args;
-use ditto_core::address::parse_address;
-use ditto_core::exposed::shown;
-use ditto_core::keystore::{KeyKind, SecretSource};
+use ditto_config::address::parse_address;
+use ditto_host::exposed::shown;
+use ditto_keys::keystore::{KeyKind, SecretSource};
 use zeroize::Zeroizing;
 
 use crate::files::{self, TaskFile};

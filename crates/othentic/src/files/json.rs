@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, B256, Bytes, U256};
-use ditto_core::address::{AddressError, parse_address};
+use ditto_config::address::{AddressError, parse_address};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 

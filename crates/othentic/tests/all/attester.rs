@@ -1,8 +1,8 @@
 //! `key` and `vote`, which need no chain.
 
 use alloy::primitives::{Address, U256};
-use ditto_core::keystore::{Cost, KeyKind, Password, seal};
-use ditto_core::secret::Secret;
+use ditto_keys::keystore::{Cost, KeyKind, Password, seal};
+use ditto_keys::secret::Secret;
 use ditto_othentic::bls::SecretKey;
 use serde_json::{Value, json};
 

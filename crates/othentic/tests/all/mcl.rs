@@ -5,8 +5,8 @@ use std::io::{BufRead, BufReader, Write};
 use std::process::{Command, Stdio};
 
 use alloy::primitives::U256;
+use ditto_fixtures::npm;
 use ditto_othentic::bls::{MessagePoint, SecretKey, Signature};
-use ditto_testing::npm;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use serde::Deserialize;

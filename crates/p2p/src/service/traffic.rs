@@ -3,9 +3,9 @@
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
-use libp2p::PeerId;
-use libp2p::gossipsub;
+use ditto_protocol::proposal::MAX_BATCHES;
 use libp2p::request_response::{OutboundFailure, OutboundRequestId, ResponseChannel};
+use libp2p::{PeerId, gossipsub};
 use tokio::sync::oneshot;
 
 use super::Service;
@@ -14,7 +14,6 @@ use crate::behaviour::MAX_STREAMS;
 use crate::gossip::{Acceptance, Judged, MessageToken, Pending, Topic};
 use crate::handle::{Command, Event, PublishError, SendError};
 use crate::vote::{self, Answered, VoteReceipt, VoteRefusal, VoteReply};
-use ditto_protocol::proposal::MAX_BATCHES;
 
 /// Most votes in flight to one peer: half of the streams, because the peer's own votes need the others. An operator
 /// casts as many at once.
@@ -325,8 +324,9 @@ fn count_slow_peer(peer: PeerId) {
 
 #[cfg(test)]
 mod tests {
+    use ditto_telemetry::measured;
+
     use super::*;
-    use ditto_core::telemetry::measured;
 
     #[test_fork::test]
     fn a_slow_gossip_peer_is_counted() {

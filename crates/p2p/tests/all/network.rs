@@ -6,12 +6,12 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use ditto_core::telemetry::measured;
 use ditto_p2p::{
     Acceptance, Admission, Claim, ClaimKind, Event, Identity, Keypair, Multiaddr, Network, OthersRules, P2pConfig,
     PublishError, Refusal, Role, SendError, Topic, Transport, VoteReceipt, VoteRefusal, rules_of_bootstrap, spawn,
 };
 use ditto_protocol::wire::MAX_VOTE_BYTES;
+use ditto_telemetry::measured;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
@@ -400,7 +400,7 @@ async fn unknown_keys_and_other_networks_are_refused() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_bootstrap_node_that_is_down_is_found_when_it_comes_up_and_when_it_comes_back() {
     let set = Set::of(&[1]);
-    let port = ditto_runtime::ports::free_port().unwrap();
+    let port = ditto_daemon::ports::free_port().unwrap();
     let address: Multiaddr = format!("/ip4/127.0.0.1/tcp/{port}").parse().unwrap();
     let mut operator = start(1, &set, std::slice::from_ref(&address)).await;
     assert_eq!(operator.network.send_vote(b"vote".to_vec()).await, Err(SendError::NotConnected));
@@ -512,7 +512,7 @@ async fn operators_that_restart_find_each_other_without_the_aggregator() {
     let aggregator = start(AGGREGATOR, &set, &[]).await;
     let directories = [(); 3].map(|()| tempfile::tempdir().unwrap());
     let configs = [(); 3].map(|()| {
-        let address = format!("/ip4/127.0.0.1/tcp/{}", ditto_runtime::ports::free_port().unwrap());
+        let address = format!("/ip4/127.0.0.1/tcp/{}", ditto_daemon::ports::free_port().unwrap());
         P2pConfig { listen: vec![address.parse().unwrap()], ..config(&aggregator.addresses[..1]) }
     });
     let first = start_in(directories[0].path(), &configs[0], 1, &set);

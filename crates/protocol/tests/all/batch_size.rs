@@ -10,7 +10,7 @@ fn a_batch_on_arbitrum_must_fit_its_sequencer() {
             "aggregator": ditto_protocol::primitives::Address::ZERO,
         }))
         .unwrap();
-        let mut task = ditto_testing::task(1, 1);
+        let mut task = ditto_fixtures::task(1, 1);
         task.op.call_data = vec![1; bytes].into();
         network.fits(&[task.clone(), task])
     };

@@ -30,7 +30,7 @@ fn the_protocol_needs_no_network_and_no_runtime() {
         }
     }
     assert!(found.contains("blst"), "{found:?}");
-    for unwanted in ["tokio", "libp2p", "reqwest", "hyper", "alloy", "ditto-core"] {
+    for unwanted in ["tokio", "libp2p", "reqwest", "hyper", "alloy", "ditto-config"] {
         assert!(!found.contains(unwanted), "ditto-protocol depends on {unwanted}");
     }
 }
@@ -38,7 +38,7 @@ fn the_protocol_needs_no_network_and_no_runtime() {
 /// The fixtures' keys are public, so only the crates in `testing/` may link them.
 #[test]
 fn only_tests_use_the_fixtures() {
-    const TESTING: [&str; 2] = ["ditto-testing", "ditto-harness"];
+    const TESTING: [&str; 2] = ["ditto-fixtures", "ditto-harness"];
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let mut folders = vec![root.clone(), root.join("aggregator")];
     folders.extend(std::fs::read_dir(root.join("crates")).unwrap().map(|entry| entry.unwrap().path()));

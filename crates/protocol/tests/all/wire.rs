@@ -3,8 +3,7 @@
 use std::assert_matches;
 
 use alloy_core::primitives::{Address, B256, U256};
-use proptest::prelude::*;
-
+use ditto_fixtures::{address, sign};
 use ditto_protocol::consent::{Proposal, SigningDomain};
 use ditto_protocol::evidence::{Observation, Observed};
 use ditto_protocol::paymaster::{MAX_PAYMASTER_DATA, Paymaster};
@@ -15,7 +14,7 @@ use ditto_protocol::verdict::{Reason, Verdict, VerdictVector};
 use ditto_protocol::wire::{
     MAX_SPLIT_BYTES, MAX_VOTE_BYTES, Split, VERSION, Vote, WireError, decode_batch, encode_batch,
 };
-use ditto_testing::{address, sign};
+use proptest::prelude::*;
 
 fn sample_vote() -> Vote {
     Vote {

@@ -12,22 +12,21 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::Address;
+pub use conflict::contradict;
 use ditto_chain::Heads;
-use ditto_core::telemetry::{Check, spans};
+use ditto_daemon::stage::{Actor, Deadline, Outbox, Outcome};
 use ditto_p2p::{Acceptance, Event, PeerId, Role, Topic, VoteRefusal};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::ProposedBatch;
 use ditto_protocol::wire::{Vote, decode_batch};
-use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
+use ditto_telemetry::{Check, spans};
+pub use proposal::ProposalRejection;
+pub use screening::{AdmissionError, Screening};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tracing::Instrument;
-
-pub use conflict::contradict;
-pub use proposal::ProposalRejection;
-pub use screening::{AdmissionError, Screening};
 
 use crate::batch::Batch;
 use crate::config::CollectionConfig;

@@ -1,14 +1,14 @@
 #![allow(clippy::unwrap_used)]
 use ditto_chain::{ChainConfig, Rpc};
-use ditto_core::telemetry::Readiness;
+use ditto_daemon::stage::{Pipeline, StageConfig};
+use ditto_fixtures::ManualClock;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_protocol::edition::{EDITION, EditionStarts};
 use ditto_protocol::election::performers;
 use ditto_protocol::quorum::TaskRule;
 use ditto_protocol::task::Task;
 use ditto_protocol::wire::encode_batch;
-use ditto_runtime::stage::{Pipeline, StageConfig};
-use ditto_testing::ManualClock;
+use ditto_telemetry::Readiness;
 
 use super::*;
 use crate::bans::Bans;

@@ -6,9 +6,9 @@
 
 use alloy::eips::BlockNumHash;
 use ditto_chain::{BlockSpace, Head, RpcError};
+use ditto_daemon::stage::Deadline;
 use ditto_protocol::Chain;
 use ditto_protocol::network::{SMALL_BATCH_BYTES, compressed_bytes};
-use ditto_runtime::stage::Deadline;
 use ditto_tx::{Private, SentAt, Stage};
 use futures::TryFutureExt;
 

@@ -23,17 +23,20 @@ use std::time::{Duration, Instant};
 
 use alloy::primitives::U64;
 use ditto_chain::{Anchor, ContractsConfig, Head, Heads, LATEST, Receipt, Request, Rpc, RpcError, at};
-use ditto_core::telemetry::Check;
+use ditto_daemon::stage::{Actor, Deadline, Outbox, Outcome};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
-use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
+use ditto_telemetry::Check;
 use ditto_tx::{
     Account, Broadcast, NodeReply, Poll, Private, Seen, SentAt, Signed, Stage, Status, Submission, TxResult,
     release_nonce,
 };
 use futures::future::join_all;
 use metrics::{counter, gauge, histogram};
+use outcome::read;
 use tracing::Instrument;
+pub use watched::Watched;
+use watched::{Flight, Missing};
 
 use crate::block_times::BlockTimes;
 use crate::claims::Claims;
@@ -45,9 +48,6 @@ use crate::submit::pin::may_resend_each;
 use crate::submit::{InFlight, Order, Watch};
 use crate::tx::Costs;
 use crate::verify::SharedVotePool;
-use outcome::read;
-pub use watched::Watched;
-use watched::{Flight, Missing};
 
 /// Pause between two reads of the balance.
 const BALANCE_INTERVAL: Duration = Duration::from_secs(10);

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 
 use ditto_chain::Head;
+use ditto_daemon::stage::Deadline;
 use ditto_protocol::verdict::Verdict;
-use ditto_runtime::stage::Deadline;
 
 use super::note::{Note, encoded};
 use super::{Confirm, PollError, count};

@@ -50,7 +50,7 @@ pub(super) fn parse(path: &Path) -> Result<Record, FileError> {
     if bytes.len() as u64 > MAX_FILE_BYTES {
         return Err(FileError::TooLarge);
     }
-    Ok(serde_json::from_str(&ditto_core::text::of(&bytes)?)?)
+    Ok(serde_json::from_str(&ditto_host::text::of(&bytes)?)?)
 }
 
 /// Slot, kind, operator, and a hash of the signed content. The same fault always has the same name.

@@ -5,7 +5,7 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use ditto_runtime::{owner, write_atomically};
+use ditto_daemon::{owner, write_atomically};
 use parking_lot::Mutex;
 
 use super::files::{RecordFile, directory, file_name, parse, paths_in};

@@ -4,10 +4,10 @@ use std::net::IpAddr;
 use std::time::Instant;
 
 use alloy::transports::http::reqwest::Url;
+use ditto_announcement::Announcement;
 use ditto_chain::{ChainConfig, Head, Rpc, RpcError, RpcUrl};
-use ditto_core::doctor::Findings;
-use ditto_core::onchain_config::Announcement;
 use ditto_protocol::network::{NetworkConfig, Route, announced_route};
+use ditto_service::doctor::Findings;
 use ditto_tx::probe_builder;
 use futures::future::join_all;
 

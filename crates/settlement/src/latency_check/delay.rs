@@ -4,8 +4,8 @@ use std::time::{Duration, Instant};
 
 use alloy::eips::BlockNumHash;
 use ditto_chain::{Head, LATEST, Request, Rpc, RpcError, read_head};
-use ditto_core::doctor::Findings;
 use ditto_protocol::clock::{Clock, SystemClock};
+use ditto_service::doctor::Findings;
 
 use super::SECTION;
 use crate::block_space::BlockSpace;
@@ -87,7 +87,7 @@ impl Measured {
 
 #[cfg(test)]
 mod tests {
-    use ditto_core::doctor::Status;
+    use ditto_service::doctor::Status;
 
     use super::*;
 

@@ -7,9 +7,9 @@ mod requests;
 mod subscription;
 
 use ditto_chain::{Head, Rpc};
-use ditto_core::doctor::Findings;
-use ditto_core::doctor::chain::Chains;
 use ditto_protocol::network::NetworkConfig;
+use ditto_service::doctor::Findings;
+use ditto_service::doctor::chain::Chains;
 
 use self::requests::Idle;
 pub use self::requests::Role;

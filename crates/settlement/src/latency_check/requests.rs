@@ -15,7 +15,7 @@
 //! Checking a block's logs against its bloom adds at most one request a block. Watched conditions, further chains and
 //! endpoints, more than 500 watched contracts, automatic activation, rewards, stake and vaults have their own requests.
 
-use ditto_core::doctor::Findings;
+use ditto_service::doctor::Findings;
 
 use super::SECTION;
 

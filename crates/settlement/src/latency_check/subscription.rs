@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use alloy::transports::http::reqwest::{self, StatusCode, header};
 use ditto_chain::{ChainConfig, RpcUrl, http};
-use ditto_core::doctor::Findings;
+use ditto_service::doctor::Findings;
 use futures::future::select_ok;
 use futures::{SinkExt, StreamExt};
 use serde_json::{Value, json};

@@ -9,9 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use alloy::primitives::Bytes;
+use ditto_daemon::store::{WriteTransaction, redb};
 use ditto_protocol::bls::Signature;
 use ditto_protocol::verdict::VerdictVector;
-use ditto_runtime::store::{WriteTransaction, redb};
 
 use super::record::{BatchRecord, CertificateRecord, TaskRecord, TaskState};
 use super::table::{BATCHES, TASKS, batch_key, batch_record, encode, open_tasks, put_batch, task_key};

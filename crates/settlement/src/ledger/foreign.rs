@@ -5,8 +5,8 @@
 //! reason. An operation that was already sent may still execute: then the reason names the transaction to look for.
 //! The operators carry the others over to later slots, as after any expiry.
 
+use ditto_daemon::store::{ReadableTable, WriteTransaction, redb};
 use ditto_protocol::wire;
-use ditto_runtime::store::{ReadableTable, WriteTransaction, redb};
 
 use super::record::{BatchRecord, TaskState};
 use super::table::{BATCHES, batch_key, decode_in_tx, move_tasks, open_tasks, read_batch_key};

@@ -3,8 +3,8 @@
 //! A start checks the whole file, so its duration depends on the file's size. So removal goes by age and, for busy
 //! networks, by number.
 
+use ditto_daemon::store::{ReadTransaction, ReadableTable, ReadableTableMetadata, WriteTransaction, redb};
 use ditto_protocol::clock::Slot;
-use ditto_runtime::store::{ReadTransaction, ReadableTable, ReadableTableMetadata, WriteTransaction, redb};
 
 use super::record::TaskRecord;
 use super::table::{BATCHES, SLOTS, TASKS, batch_key, decode_in_tx, read_slot_key, slot_key, task_key};

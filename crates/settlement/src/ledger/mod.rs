@@ -6,7 +6,7 @@
 //! each of its tasks belongs to one of them. `slots` finds the oldest batches, which are forgotten after a while. A
 //! start loads only open batches.
 //!
-//! Writes are synced before they return (group commit in [`ditto_runtime::store`]). Each change of state is decided
+//! Writes are synced before they return (group commit in [`ditto_daemon::store`]). Each change of state is decided
 //! inside the write transaction, by the state on disk, so two concurrent changes cannot both end a task.
 
 mod certificate;
@@ -21,26 +21,25 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use alloy::primitives::Address;
+pub use certificate::Recorded;
+use ditto_daemon::store::{ReadableTable, Store, StoreError, StoreIdentity, WriteTransaction, Writer, redb};
 use ditto_protocol::clock::{Clock, Slot, SystemClock};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::proposal::BatchId;
 use ditto_protocol::task::Occurrence;
 use ditto_protocol::wire;
-use ditto_runtime::store::{ReadableTable, Store, StoreError, StoreIdentity, WriteTransaction, Writer, redb};
 use ditto_tx::Submission;
-use parking_lot::{Mutex, MutexGuard};
-use tokio_util::sync::CancellationToken;
-
-pub use certificate::Recorded;
-pub use record::{BatchRecord, CertificateRecord, TaskRecord, TaskState, Unfinished};
-
-use crate::batch::{Batch, Certified, PartId};
-use crate::config::LedgerConfig;
 use index::Index;
+use parking_lot::{Mutex, MutexGuard};
+pub use record::{BatchRecord, CertificateRecord, TaskRecord, TaskState, Unfinished};
 use table::{
     BATCHES, SLOTS, TASKS, batch_key, batch_record, decode, encode, move_tasks, open_tasks, put_batch, read_batch_key,
     slot_key, task_key,
 };
+use tokio_util::sync::CancellationToken;
+
+use crate::batch::{Batch, Certified, PartId};
+use crate::config::LedgerConfig;
 
 const FILE: &str = "ledger.redb";
 const SCHEMA: u32 = 1;

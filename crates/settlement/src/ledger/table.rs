@@ -1,9 +1,9 @@
 //! The ledger's tables: keys, entries, and changes within a write transaction.
 
 use alloy::primitives::B256;
+use ditto_daemon::store::{ReadableTable, TableDefinition, WriteTransaction, redb};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::BatchId;
-use ditto_runtime::store::{ReadableTable, TableDefinition, WriteTransaction, redb};
 
 use super::record::{BatchRecord, TaskRecord, TaskState};
 use super::{LedgerError, TaskTransition};
@@ -129,7 +129,7 @@ pub(super) fn decode_in_tx<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Resu
 
 #[cfg(test)]
 mod tests {
-    use ditto_testing::stores::assert_reads_released;
+    use ditto_fixtures::stores::assert_reads_released;
 
     use super::*;
 

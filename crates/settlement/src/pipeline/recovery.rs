@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use ditto_runtime::stage::{Deadline, Outbox};
+use ditto_daemon::stage::{Deadline, Outbox};
 use ditto_tx::Stage;
 
 use crate::batch::PartId;

@@ -7,10 +7,10 @@ use ditto_chain::bindings::attestation_center::AttestationCenter as Center;
 use ditto_chain::bindings::hook::DittoHook;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{EthCall, LATEST, Request, refusal_of_module};
+use ditto_host::Untrusted;
 use ditto_protocol::operators::signer_bitmap;
 use ditto_protocol::task::Task;
 use ditto_protocol::verdict::Verdict;
-use ditto_system::Untrusted;
 
 use super::gas;
 pub use super::gas::{GAS_CAP, intrinsic as intrinsic_gas};
@@ -194,17 +194,17 @@ mod tests {
     #![allow(clippy::unwrap_used)]
     use std::sync::Arc;
 
-    use ditto_chain::bindings::validator_module::DittoValidatorModule;
-
-    use super::*;
-    use crate::batch::Batch;
-    use crate::testing::*;
     use alloy::sol_types::SolError;
+    use ditto_chain::bindings::validator_module::DittoValidatorModule;
     use ditto_protocol::bls::Purpose;
     use ditto_protocol::network::NetworkConfig;
     use ditto_protocol::proposal::{MAX_BATCHES, MAX_CALL_DATA};
     use ditto_protocol::verdict::VerdictVector;
     use ditto_tx::{Account, Call, Fees};
+
+    use super::*;
+    use crate::batch::Batch;
+    use crate::testing::*;
 
     fn certified() -> Certified {
         Certified {

@@ -37,32 +37,30 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use alloy::eips::BlockId;
 use alloy::primitives::{B256, Bytes, U256};
+pub use at_head::AtHead;
+pub use backlog::Backlog;
+use backlog::{Bid, ChainView};
 use ditto_chain::{ContractsConfig, EthCall, Heads, Rpc, RpcError, head_arrival};
+use ditto_daemon::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::compressed_bytes;
-use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_tx::{
     Account, Broadcast, Call, NextBlock, NodeReply, NonceGuard, NonceUser, Pool, Private, Stage, Store, Submission,
     TransmitError, Transmitter, release_nonce, upfront_cost,
 };
+pub use error::SubmitError;
 use futures::future::OptionFuture;
 use metrics::counter;
-use tracing::{Instrument, Span};
-
-pub use at_head::AtHead;
-pub use backlog::Backlog;
-pub use error::SubmitError;
 pub use order::{InFlight, Obstruction, Order, Watch};
-pub use right_of_way::{ContractDeadline, NoTurn, RightOfWay};
-pub(crate) use skipped::is_as_large;
-
-use alloy::eips::BlockId;
-use backlog::{Bid, ChainView};
 use preflight::Preflight;
 use pricing::Offer;
+pub use right_of_way::{ContractDeadline, NoTurn, RightOfWay};
+pub(crate) use skipped::is_as_large;
 use terms::Terms;
+use tracing::{Instrument, Span};
 
 pub use self::right_of_way::rank_among_attesters;
 use crate::batch::{Certified, PartId};

@@ -1,6 +1,6 @@
 //! Replaces and cancels stuck transactions, and fills gaps among the nonces.
 
-use ditto_runtime::stage::Outcome;
+use ditto_daemon::stage::Outcome;
 use ditto_tx::{Call, Fees, NodeReply, Pool, Submission};
 
 use super::backlog::Bid;

@@ -52,18 +52,18 @@ mod vote_pool;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ditto_daemon::stage::{Deadline, Outbox, Outcome, Work};
 use ditto_p2p::Transport;
 use ditto_protocol::bls::{Bls12381, Purpose, Signature};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::committee::Electorate;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::operators::OperatorSet;
-use ditto_runtime::stage::{Deadline, Outbox, Outcome, Work};
-use tokio_util::sync::CancellationToken;
-
+use messages::Effect;
 pub use messages::{ContestedBatch, Job, ReadyGroup, Sender, UnverifiedVotes, Verified, VerifyOutput};
 pub use shared_pool::SharedVotePool;
 pub use tally::Tally;
+use tokio_util::sync::CancellationToken;
 
 use crate::bans::Bans;
 use crate::batch::Batch;
@@ -72,7 +72,6 @@ use crate::evidence::{Record, Store};
 use crate::governance::Governance;
 use crate::vote_metrics;
 use crate::votes::{Contradiction, RequestedParts, ScreenedVote, SplitRequest};
-use messages::Effect;
 
 /// Maximum interval between two sweeps for expired batches.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(1);

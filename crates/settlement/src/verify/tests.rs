@@ -51,7 +51,7 @@ fn seat_thresholds_are_exact_at_the_thirds() {
 
 #[test_fork::test]
 fn a_poisonous_task_costs_its_neighbours_one_round() {
-    let asked = || ditto_core::telemetry::measured("ditto_aggregator_splits_total", &[]);
+    let asked = || ditto_telemetry::measured("ditto_aggregator_splits_total", &[]);
     let before = asked();
     // Each operator has a different verdict on the third task.
     let mut sim = Simulation::new(&[1; 4], honest(&[&[0, 0, 0, 0], &[0, 0, 3, 0], &[0, 0, 4, 0], &[0, 0, 255, 0]]));
@@ -79,7 +79,7 @@ fn no_split_is_requested_when_a_vector_decides_or_no_task_has_a_quorum() {
 
 #[test_fork::test]
 fn one_liar_and_one_honest_abstainer_among_four() {
-    let searched = || ditto_core::telemetry::measured("ditto_aggregator_bisections_total", &[]);
+    let searched = || ditto_telemetry::measured("ditto_aggregator_bisections_total", &[]);
     for behaviour in [Behaviour::Deserter, Behaviour::Forger, Behaviour::Bad] {
         let before = searched();
         for lie in [[3, 3, 3], [0, 3, 0], [3, 0, 0], [0, 0, 0]] {

@@ -1,7 +1,7 @@
 //! `doctor`'s checks of the endpoint, the subscription and the builders.
 
 use ditto_chain::{ChainConfig, LATEST, Request, read_head};
-use ditto_core::doctor::{Findings, Status};
+use ditto_service::doctor::{Findings, Status};
 use ditto_settlement::{Role, examine_latency};
 use ditto_support::builder::Builder;
 

@@ -20,12 +20,12 @@ use std::time::Duration;
 
 use alloy::primitives::{B256, U64, U256};
 use ditto_chain::{Head, SetReader};
-use ditto_core::telemetry::measured;
 use ditto_harness::settlement as support;
 use ditto_protocol::operators::OperatorSet;
 use ditto_settlement::batch::Certified;
 use ditto_settlement::config::{StandbyConfig, SubmissionConfig};
 use ditto_support::proxy::Faults;
+use ditto_telemetry::measured;
 use ditto_tx::Stage;
 use proxy::{Fault, Proxy};
 use rig::{PATIENCE, Rig, Setting, certified, head, nonce, quick};

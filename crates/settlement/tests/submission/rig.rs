@@ -8,13 +8,12 @@ use std::time::Duration;
 use alloy::primitives::{Address, B256};
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{ChainConfig, Heads, Rpc};
-use ditto_core::telemetry::Readiness;
+use ditto_daemon::stage::{Deadline, Outbox, Pipeline};
 use ditto_protocol::bls::{Purpose, SignatureSum};
 use ditto_protocol::clock::{Clock, SlotClock, SystemClock};
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::task::Task;
 use ditto_protocol::verdict::VerdictVector;
-use ditto_runtime::stage::{Deadline, Outbox, Pipeline};
 use ditto_settlement::batch::{Batch, Certified};
 use ditto_settlement::claims::Claims;
 use ditto_settlement::config::{LedgerConfig, StagesConfig, StandbyConfig, SubmissionConfig};
@@ -24,6 +23,7 @@ use ditto_settlement::ledger::{self, Ledger, Recorded, TaskRecord, Unfinished};
 use ditto_settlement::report::Report;
 use ditto_settlement::submit::{InFlight, Order, RightOfWay, Submit, Watch};
 use ditto_settlement::verify::SharedVotePool;
+use ditto_telemetry::Readiness;
 use ditto_tx::{Account, Broadcast, Private, Submission};
 use serde_json::json;
 use tokio_util::sync::{CancellationToken, DropGuard};
@@ -238,7 +238,7 @@ impl Rig {
         // The async tasks that hold the ledger open end at their next await.
         let path = directory.path().join("ledger.redb");
         for _ in 0..500 {
-            if ditto_runtime::store::redb::Database::open(&path).is_ok() {
+            if ditto_daemon::store::redb::Database::open(&path).is_ok() {
                 return directory;
             }
             tokio::time::sleep(Duration::from_millis(10)).await;

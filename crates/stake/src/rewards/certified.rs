@@ -61,7 +61,7 @@ mod tests {
 
     #[test]
     fn a_proposal_that_the_transaction_hides_is_taken_from_its_event() {
-        let domain = ditto_testing::domain();
+        let domain = ditto_fixtures::domain();
         let proposal = Proposal::abi_decode(&[0; PROPOSAL_BYTES]).unwrap();
         let find = |relayed| {
             let event = BatchCertified {

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 
 use alloy::primitives::{B256, Keccak256, keccak256};
 use ditto_chain::Intent;
-use ditto_system as system;
+use ditto_host as system;
 use serde::{Deserialize, Serialize};
 
 use crate::submission::Submission;

@@ -12,7 +12,7 @@ use alloy::eips::BlockId;
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use anyhow::{Context, bail};
 use ditto_chain::{LATEST, Request, Rpc, RpcError, Transaction};
-use ditto_system::{Instant, sleep};
+use ditto_host::{Instant, sleep};
 use serde::Deserialize;
 
 use super::{Intent, Sender, TRIES};

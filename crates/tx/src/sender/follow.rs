@@ -6,7 +6,7 @@
 use alloy::eips::BlockId;
 use alloy::rpc::types::TransactionReceipt;
 use anyhow::{Context, bail};
-use ditto_system::{Instant, now_ms, sleep};
+use ditto_host::{Instant, now_ms, sleep};
 
 use super::earlier::{adopt, fulfils};
 use super::{Intent, Payer, Sender};

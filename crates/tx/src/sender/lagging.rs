@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use ditto_chain::{EthCall, Rpc, RpcError};
-use ditto_system::{Instant, sleep};
+use ditto_host::{Instant, sleep};
 
 /// The longest wait for a block. The transaction is mined, so the command goes on after it.
 const PATIENCE: Duration = Duration::from_secs(15);

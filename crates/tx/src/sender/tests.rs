@@ -5,9 +5,8 @@ use std::assert_matches;
 
 use alloy::consensus::{Transaction, TxEnvelope};
 use alloy::eips::eip2718::Decodable2718;
-
 use alloy::primitives::{B256, Bytes, U64};
-use ditto_testing::PATIENCE;
+use ditto_fixtures::PATIENCE;
 use serde_json::json;
 
 use super::*;

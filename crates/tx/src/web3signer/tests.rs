@@ -3,7 +3,7 @@
 use std::assert_matches;
 
 use alloy::primitives::{B256, U256, uint};
-use ditto_testing::web3signer::MockWeb3Signer;
+use ditto_fixtures::web3signer::MockWeb3Signer;
 
 use super::*;
 use crate::testing::{CHAIN, Node, key};
@@ -14,7 +14,7 @@ const CURVE_ORDER: U256 = uint!(0xfffffffffffffffffffffffffffffffebaaedce6af48a0
 fn start() -> (MockWeb3Signer, Config) {
     let mock = MockWeb3Signer::start(&[B256::repeat_byte(9), key().to_bytes()]);
     let url = mock.url().replace("://", "://user:SECRET@") + "/";
-    let config = json!({ "url": url, "address": key().address(), "timeout_ms": ditto_testing::PATIENCE_MS });
+    let config = json!({ "url": url, "address": key().address(), "timeout_ms": ditto_fixtures::PATIENCE_MS });
     (mock, serde_json::from_value(config).unwrap())
 }
 

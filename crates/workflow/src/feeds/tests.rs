@@ -1,6 +1,6 @@
 use alloy::hex;
-use ditto_testing::pyth::{EMITTER, signers, update, update_by};
-use ditto_testing::signer;
+use ditto_fixtures::pyth::{EMITTER, signers, update, update_by};
+use ditto_fixtures::signer;
 use proptest::prelude::*;
 
 use super::*;
@@ -36,7 +36,7 @@ fn a_text_counts_only_for_its_feed_signer_chain_and_period() {
 fn periods_and_texts_are_limited() {
     let verified = |until, size| {
         let value = signed::FeedValue { feed: "nav".into(), validFrom: 10, validUntil: until, value: "a".repeat(size) };
-        let signature = ditto_testing::sign(&ditto_testing::signer_key(0), value.digest(1));
+        let signature = ditto_fixtures::sign(&ditto_fixtures::signer_key(0), value.digest(1));
         of_signer("nav", 0, 1, &value.with_signature(&signature)).err()
     };
     assert_eq!(verified(86_410, 4_000), None);

@@ -5,9 +5,9 @@
 
 use std::collections::{HashMap, VecDeque};
 
+use ditto_host::Untrusted;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
-use ditto_system::Untrusted;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 

@@ -197,7 +197,7 @@ async fn only_the_last_slots_reads_are_prefetched() {
 #[tokio::test]
 #[test_fork::fork]
 async fn reads_outside_a_runs_scope_fail() {
-    let refused = || ditto_core::telemetry::measured("ditto_reads_failed_total", &[("reason", "refused")]);
+    let refused = || ditto_telemetry::measured("ditto_reads_failed_total", &[("reason", "refused")]);
     let before = refused();
     let stack = stack(HashSet::new(), &ReadsConfig::default());
     let reads = stack.cache.slot(1, &[pin(1)]);

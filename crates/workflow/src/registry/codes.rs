@@ -6,7 +6,7 @@ use std::sync::Arc;
 use alloy::primitives::{Address, B256, keccak256};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::{Batcher, RpcError};
-use ditto_runtime::stage::Deadline;
+use ditto_daemon::stage::Deadline;
 use futures::StreamExt;
 use parking_lot::Mutex;
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use alloy::primitives::B256;
 use ditto_chain::{Batcher, Head};
-use ditto_runtime::stage::Deadline;
+use ditto_daemon::stage::Deadline;
 use futures::future::join_all;
 
 use super::codes::Codes;

@@ -8,8 +8,8 @@ use std::sync::Arc;
 use alloy::primitives::{Address, B256, Bytes};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowPublished;
+use ditto_daemon::store::{ReadTransaction, ReadableTable, TableDefinition, Writer, redb};
 use ditto_protocol::task::WorkflowId;
-use ditto_runtime::store::{ReadTransaction, ReadableTable, TableDefinition, Writer, redb};
 
 use super::published::{Change, Published};
 use super::{Registry, Workflow};
@@ -149,7 +149,7 @@ fn load(tx: &ReadTransaction) -> Result<Option<Published>, redb::Error> {
 
 #[cfg(test)]
 mod tests {
-    use ditto_testing::stores::assert_reads_released;
+    use ditto_fixtures::stores::assert_reads_released;
 
     use super::*;
 

@@ -1,29 +1,25 @@
 #![allow(clippy::unwrap_used)]
 use std::assert_matches;
 use std::collections::HashSet;
-use std::sync::Arc;
-
-use alloy::primitives::{Address, B256, keccak256};
-use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_chain::{Batcher, RpcError};
-use ditto_runtime::stage::Deadline;
-
-use super::*;
-use crate::curated::Follow;
-use crate::policy::Policy;
-use std::sync::{Mutex, MutexGuard};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Bytes, U256};
+use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
 use alloy::rpc::types::Log;
 use alloy::sol_types::{SolCall, SolEvent, SolValue};
 use alloy::transports::http::reqwest::Url;
 use ditto_chain::bindings::curators::Curators;
-use ditto_chain::{CallsAt, ChainConfig, Head, MockTransport, Rpc};
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::{Batcher, CallsAt, ChainConfig, Head, MockTransport, Rpc, RpcError};
+use ditto_daemon::stage::Deadline;
 use ditto_protocol::proposal::Pin;
 use futures::future::BoxFuture;
 use serde_json::{Value, json};
+
+use super::*;
+use crate::curated::Follow;
+use crate::policy::Policy;
 
 mod history;
 mod stored;

@@ -3,12 +3,12 @@
 use std::sync::Mutex;
 
 use alloy::primitives::{B256, Bytes};
-use ditto_core::telemetry::measured;
+use ditto_daemon::stage::Pipeline;
 use ditto_p2p::{PeerId, SendError, VoteReceipt};
 use ditto_protocol::operators::Member;
-use ditto_runtime::stage::Pipeline;
 use ditto_stake::bindings::handler::InternalTaskHandler::{IdleExecutor, JailList};
 use ditto_stake::bindings::slasher::Slasher::Message as L1Message;
+use ditto_telemetry::measured;
 use futures::future::BoxFuture;
 
 use super::*;
@@ -51,7 +51,7 @@ impl Actor for Keep {
     type Item = Due;
     async fn handle(&mut self, due: Due, _: Deadline) -> Outcome {
         self.0.lock().unwrap().push(due);
-        ditto_runtime::stage::DONE
+        ditto_daemon::stage::DONE
     }
 }
 
@@ -90,7 +90,7 @@ fn planned(round: u64, messages: Vec<Message>) -> Input {
 impl Operator {
     fn new(seed: u8) -> Self {
         let (wire, due) = (Arc::new(Wire::default()), Arc::<Mutex<Vec<Due>>>::default());
-        let mut pipeline = Pipeline::new("test", ditto_testing::PATIENCE);
+        let mut pipeline = Pipeline::new("test", ditto_fixtures::PATIENCE);
         let (commit, to_commit) = pipeline.queue("commit", &COMMIT);
         pipeline.actor(to_commit, Keep(due.clone()));
         let keys = (key(seed), Address::with_last_byte(seed));

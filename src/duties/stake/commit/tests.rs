@@ -6,9 +6,9 @@ use std::time::Duration;
 use alloy::primitives::{Address, B256, Bloom, Bytes, U64};
 use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::SolCall;
-use ditto_core::telemetry::measured;
 use ditto_stake::bindings::handler::InternalTaskHandler::{Certificate, JailList, jailedCall};
 use ditto_stake::{Domain, Message};
+use ditto_telemetry::measured;
 use serde_json::{Value, json};
 
 use super::*;

@@ -5,7 +5,6 @@ use alloy::primitives::{Bytes, U256};
 use alloy::sol_types::{SolCall, SolValue};
 use ditto_chain::Batcher;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_core::telemetry::measured;
 use ditto_protocol::bls::SecretKey;
 use ditto_stake::bindings::challenges::ChallengeManager::{convictionCountCall, convictionOfCall};
 use ditto_stake::bindings::governance::AvsGovernance::{clearSlashedCall, slasherCall};
@@ -14,6 +13,7 @@ use ditto_stake::bindings::penalty::slashCall;
 use ditto_stake::bindings::powers::StakePowers::isStaleCall;
 use ditto_stake::bindings::slasher::Slasher::{isDeliveredCall, oblsCall};
 use ditto_stake::{L1Block, Message};
+use ditto_telemetry::measured;
 use serde_json::{Value, json};
 
 use super::*;
@@ -113,8 +113,8 @@ async fn convictions_are_followed_until_l1_has_slashed() {
     let proofs = ProofReader {
         chain: Batcher::start(target.clone(), 1),
         obls: Address::repeat_byte(8),
-        domain: ditto_testing::domain(),
-        schedule: ditto_testing::network().schedule(),
+        domain: ditto_fixtures::domain(),
+        schedule: ditto_fixtures::network().schedule(),
     };
     // This operator is the third one, whose conviction can still be refused.
     let convictions = Convictions::new(l1.clone(), target, governance, B256::with_last_byte(3), report.clone(), proofs);

@@ -76,10 +76,10 @@ async fn an_operator_that_cannot_read_a_round_reports_why() {
     };
     let slots = config.schedule();
     let obls = Address::repeat_byte(7);
-    let earnings = Earnings::new(Batcher::start(target.clone(), 1), obls, ditto_testing::domain(), slots);
+    let earnings = Earnings::new(Batcher::start(target.clone(), 1), obls, ditto_fixtures::domain(), slots);
     let proofs = earnings.proof_reader(obls);
     // The slots are as long as the rounds.
-    let mut network = NetworkConfig { genesis_seconds: 0, slot_seconds: 100, ..ditto_testing::network() };
+    let mut network = NetworkConfig { genesis_seconds: 0, slot_seconds: 100, ..ditto_fixtures::network() };
     EditionStarts::from_fn(|edition| Some(if edition > EDITION { 101 } else { 99 })).configure(&mut network);
     let reader = Reader {
         network,

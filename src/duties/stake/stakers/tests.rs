@@ -7,7 +7,6 @@ use alloy::primitives::{B256, Bytes, U256, keccak256};
 use alloy::sol_types::{SolCall, SolEvent, SolValue};
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Batcher, SetReader};
-use ditto_core::telemetry::measured;
 use ditto_protocol::clock::SlotSchedule;
 use ditto_stake::BEACON_ETHER;
 use ditto_stake::bindings::governance::AvsGovernance::{Weight, slasherCall, stakerPaymentsCall, weightsCall};
@@ -17,6 +16,7 @@ use ditto_stake::bindings::payments::StakerPayments::{
 use ditto_stake::bindings::slasher::Slasher::oblsCall;
 use ditto_stake::bindings::treasury::Rewards;
 use ditto_stake::rewards::{Earned, Tree};
+use ditto_telemetry::measured;
 use serde_json::{Value, json};
 
 use super::*;
@@ -122,7 +122,7 @@ async fn l1_is_asked_to_pay_stakers_when_it_is_due_and_there_is_money() {
     let books = RewardsReader {
         chain: Batcher::start(target.clone(), 1),
         sets: Arc::new(SetReader::new(target, obls, 0)),
-        domain: ditto_testing::domain(),
+        domain: ditto_fixtures::domain(),
         schedule: SlotSchedule { genesis_seconds: 0, slot_seconds: 2 },
         rewards: REWARDS,
     };

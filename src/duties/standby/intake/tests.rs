@@ -1,10 +1,11 @@
 #![allow(clippy::unwrap_used)]
-use super::*;
-use crate::pipeline::attest::ballot;
 use std::time::{Duration, Instant};
 
-use ditto_core::telemetry::measured;
 use ditto_p2p::VoteReceipt;
+use ditto_telemetry::measured;
+
+use super::*;
+use crate::pipeline::attest::ballot;
 
 fn soon() -> Deadline {
     Deadline::at(Instant::now() + Duration::from_secs(600))

@@ -4,9 +4,9 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use ditto_runtime::store::{Store, StoreIdentity, WriterConfig};
+use ditto_daemon::store::{Store, StoreIdentity, WriterConfig};
+use ditto_fixtures::stores::assert_reads_released;
 use ditto_sandbox::Event;
-use ditto_testing::stores::assert_reads_released;
 
 use super::super::watches::Group;
 use super::*;

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+use ditto_daemon::stage::Outcome;
 use ditto_p2p::{Acceptance, MessageToken};
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::wire::Split;
-use ditto_runtime::stage::Outcome;
 
 use super::{Judge, OpenSlot};
 use crate::pipeline::attest::partial_votes::AGGREGATOR;

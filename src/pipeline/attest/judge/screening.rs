@@ -2,12 +2,12 @@
 
 use std::collections::HashSet;
 
-use ditto_core::telemetry::spans;
+use ditto_daemon::stage::Outcome;
 use ditto_p2p::{Acceptance, MessageToken, PeerId};
 use ditto_protocol::proposal::{BatchId, ProposedBatch};
 use ditto_protocol::task::{Task, TaskHashes};
-use ditto_runtime::stage::Outcome;
 use ditto_settlement::evidence::{Record, SignedProposal};
+use ditto_telemetry::spans;
 
 use super::{Checked, Judge, OpenSlot};
 use crate::pipeline::messages::{ProposeInput, SlotContext, Unplanned};

@@ -8,7 +8,9 @@ use alloy::primitives::{Address, U256};
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::Head;
-use ditto_core::telemetry::measured;
+use ditto_daemon::stage::{Pipeline, StageConfig, Work};
+use ditto_daemon::store::{Store, StoreIdentity, TableDefinition, Writer, WriterConfig};
+use ditto_fixtures::{ManualClock, PATIENCE};
 use ditto_p2p::NullTransport;
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::consent::Proposal;
@@ -17,11 +19,10 @@ use ditto_protocol::operators::{Member, OperatorSet};
 use ditto_protocol::proposal::{Pin, checked_pins, hash_batch, hash_batches, hash_pins};
 use ditto_protocol::task::Task;
 use ditto_protocol::verdict::Reason;
-use ditto_runtime::stage::{Pipeline, StageConfig, Work};
-use ditto_runtime::store::{Store, StoreIdentity, TableDefinition, Writer, WriterConfig};
 use ditto_settlement::config::EvidenceConfig;
 use ditto_settlement::evidence;
-use ditto_testing::{ManualClock, PATIENCE};
+use ditto_telemetry::measured;
+use ditto_workflow::reads::SlotReads;
 
 use super::screening::PROPOSALS;
 use super::*;
@@ -30,7 +31,6 @@ use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::attest::Sign;
 use crate::pipeline::seen_task::SeenTask;
 use crate::slashing_protection::Journal;
-use ditto_workflow::reads::SlotReads;
 
 mod conflicts;
 mod editions;
@@ -49,7 +49,7 @@ impl<T: Send + 'static> Actor for Collector<T> {
     type Item = T;
     async fn handle(&mut self, item: T, _: Deadline) -> Outcome {
         self.0.lock().unwrap().push(item);
-        ditto_runtime::stage::DONE
+        ditto_daemon::stage::DONE
     }
 }
 
@@ -79,7 +79,7 @@ fn network_with(editions: EditionStarts) -> NetworkConfig {
 }
 
 fn task(workflow: u64) -> Task {
-    let mut task = ditto_testing::task(workflow, SLOT);
+    let mut task = ditto_fixtures::task(workflow, SLOT);
     // The account of all workflows.
     task.op.sender = Address::repeat_byte(7);
     task
@@ -247,7 +247,7 @@ impl Bench {
 #[tokio::test]
 #[test_fork::fork]
 async fn listed_abstentions_are_counted_apart_from_failures() {
-    let counted = || ditto_core::telemetry::measured("ditto_operator_listed_abstentions_total", &[]) as u64;
+    let counted = || ditto_telemetry::measured("ditto_operator_listed_abstentions_total", &[]) as u64;
     let before = counted();
     let mut bench = Bench::new().await;
     for (workflow, trouble) in [(1, Trouble::Listed), (2, Trouble::Rpc)] {

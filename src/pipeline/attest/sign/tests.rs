@@ -2,11 +2,11 @@
 use std::sync::Mutex;
 
 use alloy::primitives::B256;
+use ditto_daemon::stage::{Actor, Pipeline, StageConfig};
+use ditto_daemon::store::WriterConfig;
+use ditto_fixtures::{PATIENCE, domain, propose, signer_key, task};
 use ditto_protocol::proposal::BatchId;
 use ditto_protocol::verdict::VerdictVector;
-use ditto_runtime::stage::{Actor, Pipeline, StageConfig};
-use ditto_runtime::store::WriterConfig;
-use ditto_testing::{PATIENCE, domain, propose, signer_key, task};
 
 use super::*;
 use crate::observe::history::History;
@@ -21,7 +21,7 @@ impl Actor for Collector {
     type Item = Ballot;
     async fn handle(&mut self, ballot: Ballot, _: Deadline) -> Outcome {
         self.0.lock().unwrap().push(ballot);
-        ditto_runtime::stage::DONE
+        ditto_daemon::stage::DONE
     }
 }
 

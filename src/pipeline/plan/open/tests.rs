@@ -1,15 +1,16 @@
 #![allow(clippy::unwrap_used)]
 
+use std::time::Duration;
+
 use alloy::primitives::{Address, B256, U256};
 use axum::routing::post;
 use axum::{Json, Router};
 use ditto_chain::Rpc;
-use ditto_core::telemetry::measured;
+use ditto_fixtures::{PATIENCE, PATIENCE_MS};
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::operators::Member;
-use ditto_testing::{PATIENCE, PATIENCE_MS};
+use ditto_telemetry::measured;
 use serde_json::{Value, json};
-use std::time::Duration;
 
 use super::*;
 use crate::pipeline::plan::pins::fail_over_if_behind;

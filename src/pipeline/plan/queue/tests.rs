@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use ditto_runtime::stage::Deadline;
+use ditto_daemon::stage::Deadline;
 use ditto_workflow::registry::options::Options;
 use futures::FutureExt;
 

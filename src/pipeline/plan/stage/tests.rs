@@ -2,7 +2,7 @@
 
 use alloy::primitives::{Address, B256};
 use ditto_chain::RpcError;
-use ditto_core::telemetry::measured;
+use ditto_telemetry::measured;
 use ditto_workflow::registry::triggers::Trigger;
 
 use super::*;

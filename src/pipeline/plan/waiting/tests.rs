@@ -10,15 +10,15 @@ use std::time::Duration;
 use alloy::primitives::{Address, B256};
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{Batcher, Heads, Rpc, SetReader};
-use ditto_core::telemetry::{Readiness, measured};
+use ditto_daemon::stage::{Deadline, Handler, Outcome, Pipeline, StageConfig};
+use ditto_fixtures::{ManualClock, PATIENCE};
 use ditto_p2p::NullTransport;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::edition::{EDITION, EditionStarts};
 use ditto_protocol::network::{NetworkConfig, set_rules_unknown_from};
 use ditto_protocol::proposal::BatchId;
-use ditto_runtime::stage::{Deadline, Handler, Outcome, Pipeline, StageConfig};
-use ditto_testing::{ManualClock, PATIENCE};
+use ditto_telemetry::{Readiness, measured};
 use ditto_workflow::reads::ReadCache;
 use serde_json::json;
 use tokio::sync::mpsc;
@@ -69,14 +69,14 @@ impl Bench {
         let stop = CancellationToken::new();
         let mut heads = Heads::follow(rpc.clone(), Duration::from_secs(60), stop.clone());
         assert!(heads.changed().await);
-        let consensus = ditto_testing::secret(0);
+        let consensus = ditto_fixtures::secret(0);
         let identity = Journal::identity("test", 1, &consensus.public());
         Journal::init(state.path(), &identity, 0).unwrap();
         let clock = ManualClock::at(0);
         let readiness = Readiness::new();
         let deps = Deps {
             contracts,
-            domain: ditto_testing::domain(),
+            domain: ditto_fixtures::domain(),
             clock: SlotClock::new(config.network.schedule(), clock.clone()),
             chains: Arc::new(BTreeMap::from([(1, Batcher::start(rpc.clone(), 1))])),
             heads: Arc::new(BTreeMap::from([(1, heads)])),
@@ -86,7 +86,7 @@ impl Bench {
             sandbox: Arc::new(NoScripts),
             workers: None,
             consensus,
-            signer: PrivateKeySigner::from_bytes(&ditto_testing::signer_key(0)).unwrap().into(),
+            signer: PrivateKeySigner::from_bytes(&ditto_fixtures::signer_key(0)).unwrap().into(),
             journal: Journal::open(state.path(), &identity, &config.journal, 0).unwrap(),
             turns: Arc::default(),
             transport: Arc::new(NullTransport::default()),

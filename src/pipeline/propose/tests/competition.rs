@@ -65,7 +65,7 @@ async fn proposal_of(
 ) -> Vec<Vec<u64>> {
     let mut config = ChainConfig::new(vec!["http://127.0.0.1:1".into()]);
     config.evm.calls = CallsAt::Node;
-    config.timeout_ms = ditto_testing::PATIENCE_MS;
+    config.timeout_ms = ditto_fixtures::PATIENCE_MS;
     let node = Batcher::start(Arc::new(Rpc::with_transport(1, &config, Arc::new(ShallowPool)).unwrap()), 100);
     let names = ["entry_point", "attestation_center", "obls", "hook", "validator_module", "registry"];
     let contracts =
@@ -105,7 +105,7 @@ fn unsimulated_operations_begin_with_one_and_double_while_nothing_is_known() {
 #[tokio::test]
 #[test_fork::fork]
 async fn every_rank_leaves_out_what_would_revert() {
-    let counted = || ditto_core::telemetry::measured("ditto_operator_left_out_total", &[]) as u64;
+    let counted = || ditto_telemetry::measured("ditto_operator_left_out_total", &[]) as u64;
     let before = counted();
     assert_eq!(in_shallow_pool(0, &[], &[]).await, [[1, 2, 3]]);
     assert_eq!(counted() - before, 2);

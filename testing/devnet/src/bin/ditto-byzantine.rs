@@ -13,10 +13,11 @@ use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use alloy::signers::SignerSync;
+use alloy::signers::local::PrivateKeySigner;
 use clap::{Args, Parser, Subcommand, ValueEnum};
+use ditto_announcement::ContractFlags;
 use ditto_chain::Clients;
-use ditto_core::onchain_config::ContractFlags;
-use ditto_core::telemetry::log;
 use ditto_operator::config::OperatorConfig;
 use ditto_operator::keyring::Keys;
 use ditto_operator::node::{Ends, Node};
@@ -28,13 +29,11 @@ use ditto_protocol::proposal::{BatchId, ProposedBatch, hash_batch, hash_batches}
 use ditto_protocol::task::Task;
 use ditto_protocol::verdict::{Reason, Verdict, VerdictVector};
 use ditto_protocol::wire::{self, Vote};
+use ditto_telemetry::log;
 use ditto_tx::Signer;
 use futures::future::BoxFuture;
 use parking_lot::Mutex;
 use tokio::sync::mpsc;
-
-use alloy::signers::SignerSync;
-use alloy::signers::local::PrivateKeySigner;
 
 /// Most remembered batches to lie about.
 const REMEMBERED: usize = 256;

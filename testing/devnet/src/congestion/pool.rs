@@ -71,7 +71,7 @@ impl Pool {
     /// When it cannot listen.
     pub async fn start(real: &str, limit: usize) -> anyhow::Result<Self> {
         let content = Arc::new(Mutex::new(Content { limit, ..Content::default() }));
-        let (pooled, port) = (content.clone(), ditto_runtime::ports::free_port()?);
+        let (pooled, port) = (content.clone(), ditto_daemon::ports::free_port()?);
         let server = Proxy::start(real, port, move |node, body| answer(pooled.clone(), node, body)).await?;
         Ok(Self { url: server.url.clone(), content, _server: server })
     }

@@ -8,16 +8,19 @@ pub mod operators;
 pub mod watchers;
 pub mod workflows;
 
+pub use accounts::Account;
 use alloy::primitives::Address;
 use alloy::providers::Provider;
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::Context;
+pub use contracts::Demo;
 use ditto_chain::{ChainConfig, ContractsConfig};
+use ditto_daemon::ports::free_port;
 use ditto_network::Kind;
 use ditto_operator::config::StakeConfig;
 use ditto_protocol::edition::EditionStarts;
 use ditto_protocol::network::NetworkConfig;
-use ditto_runtime::ports::free_port;
+pub use operators::Operator;
 use serde_json::json;
 
 use self::example::Example;
@@ -28,9 +31,6 @@ use crate::options::Options;
 use crate::transactions::{Sender, TxGroup, fund};
 use crate::triggers::Pins;
 use crate::wrong_node::{self, WrongNode};
-pub use accounts::Account;
-pub use contracts::Demo;
-pub use operators::Operator;
 
 /// A network on a chain, before its nodes start and its workflows are published.
 #[derive(Debug)]

@@ -7,9 +7,9 @@ use alloy::providers::Provider;
 use alloy::rpc::types::TransactionRequest;
 use alloy::sol_types::SolCall;
 use anyhow::Context;
+use ditto_fixtures::entry_point::{self as creation, RecurringCall};
 use ditto_network::Kind;
 use ditto_operator::membership::executor::{Registration, set_active, set_signer};
-use ditto_testing::entry_point::{self as creation, RecurringCall};
 use serde_json::json;
 
 use super::curated::{self, Curated};

@@ -9,8 +9,8 @@ use alloy::primitives::{Address, B256, Uint, keccak256};
 use alloy::sol_types::SolValue;
 use anyhow::{Context, ensure};
 use ditto_chain::bindings::registry::WorkflowRegistry::{Trigger, Workflow};
+use ditto_daemon::ports::free_port;
 use ditto_protocol::clock::Slot;
-use ditto_runtime::ports::free_port;
 use ditto_workflow::registry::triggers::{KIND_INTERVAL, KIND_LIMIT};
 use serde_json::json;
 

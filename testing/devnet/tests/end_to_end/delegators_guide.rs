@@ -20,7 +20,7 @@ struct Shell {
 
 impl Shell {
     fn new(printed: &str) -> Self {
-        let cast = ditto_testing::npm::foundry("cast").unwrap();
+        let cast = ditto_fixtures::npm::foundry("cast").unwrap();
         let exports: Vec<&str> = printed.lines().filter(|line| line.starts_with("  export ")).collect();
         let path = format!("{}:{}", cast.parent().unwrap().display(), std::env::var("PATH").unwrap());
         Self { path, exports: exports.join("\n") }

@@ -34,7 +34,7 @@ async fn a_lying_quorum_is_reported_with_its_signers() {
     let after = |flag: &str| devnet.printed.split_whitespace().skip_while(|word| *word != flag).nth(1).unwrap();
     let (node, center) = (after("--node-url"), after("--contract-addr"));
     let (dir, listen) =
-        (devnet.dir.path().join("paying"), format!("127.0.0.1:{}", ditto_runtime::ports::free_port().unwrap()));
+        (devnet.dir.path().join("paying"), format!("127.0.0.1:{}", ditto_daemon::ports::free_port().unwrap()));
     let (dir, key) = (dir.to_str().unwrap(), devnet.dir.path().join("network/owner.key"));
     let created =
         workflow(&["new", dir, "--network", after("--network"), "--account", after("--account")]).output().unwrap();

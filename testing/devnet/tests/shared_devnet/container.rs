@@ -8,8 +8,8 @@ use std::process::{Child, Command, Output, Stdio};
 
 use alloy::primitives::{Address, U256, Uint};
 use ditto_chain::bindings::obls::OBLS;
+use ditto_daemon::ports::free_port;
 use ditto_devnet::keys;
-use ditto_runtime::ports::free_port;
 use serde_json::json;
 
 use super::chain::ask;

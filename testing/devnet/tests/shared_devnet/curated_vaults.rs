@@ -7,7 +7,7 @@ use std::process::Command;
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol;
 use alloy::sol_types::{SolCall, SolValue};
-use ditto_core::onchain_config::Announcement;
+use ditto_announcement::Announcement;
 use ditto_devnet::bindings::curated_calls::CuratedCalls;
 use serde_json::{Value, json};
 

@@ -10,7 +10,7 @@ use axum::extract::Path;
 use axum::routing::get;
 use axum::{Json, Router};
 use ditto_devnet::keys;
-use ditto_testing::{pyth, signer, signer_key};
+use ditto_fixtures::{pyth, signer, signer_key};
 use serde_json::{Value, json};
 
 use super::harness::{SharedDevnet, bin_dir};

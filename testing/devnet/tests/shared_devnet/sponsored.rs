@@ -19,7 +19,7 @@ alloy::sol! {
 
 /// Deploys the paymaster, with a deposit of one ether.
 fn paymaster(rpc: &str) -> String {
-    let creation = ditto_testing::npm::account_abstraction("LegacyTokenPaymaster").unwrap();
+    let creation = ditto_fixtures::npm::account_abstraction("LegacyTokenPaymaster").unwrap();
     let arguments = (Address::ZERO, "GAS".to_owned(), ENTRY_POINT).abi_encode_params();
     let code = format!("{creation}{}", alloy::hex::encode(arguments));
     let contract = deploy(rpc, &code);

@@ -7,11 +7,11 @@ use std::path::Path;
 
 use alloy::primitives::Address;
 use ditto_chain::ChainConfig;
-use ditto_core::config::{Layers, Origin};
-use ditto_core::keystore::SecretSource;
+use ditto_config::{Layers, Origin};
+use ditto_daemon::stage::StageConfig;
+use ditto_keys::keystore::SecretSource;
 use ditto_p2p::P2pConfig;
 use ditto_protocol::network::NetworkConfig;
-use ditto_runtime::stage::StageConfig;
 use serde::Deserialize;
 
 /// The same kinds of values as in the binaries' configurations.

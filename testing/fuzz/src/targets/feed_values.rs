@@ -1,6 +1,6 @@
 //! Verifies a signed text or a Pyth update.
 use alloy::primitives::B256;
-use ditto_testing::{pyth, sign, signer, signer_key};
+use ditto_fixtures::{pyth, sign, signer, signer_key};
 use ditto_workflow::feeds::pyth::Pyth;
 use ditto_workflow::feeds::signed::FeedValue;
 use ditto_workflow::feeds::{Feed, Source};

@@ -11,6 +11,7 @@ use ditto_chain::bindings::hook::DittoHook;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_chain::{ChainConfig, ContractsConfig, Request, Rpc};
+use ditto_fixtures::npm;
 use ditto_protocol::bls::{Purpose, SecretKey, possession_digest};
 use ditto_protocol::consent::{Proposal, SigningDomain};
 use ditto_protocol::edition::EditionStarts;
@@ -19,7 +20,6 @@ use ditto_protocol::proposal::{ProposedBatch, hash_batch, hash_batches, hash_pin
 use ditto_protocol::task::{ConsentTerms, Occurrence, Task};
 use ditto_protocol::userop::{UserOperation, nonce_key};
 use ditto_support::anvil;
-use ditto_testing::npm;
 use serde_json::json;
 
 alloy::sol! {
@@ -37,7 +37,7 @@ pub const CHAIN: u64 = 31_337;
 pub const SLOT_SECONDS: u64 = 2;
 
 pub fn free_port() -> u16 {
-    ditto_runtime::ports::free_port().unwrap()
+    ditto_daemon::ports::free_port().unwrap()
 }
 
 pub fn now_ms() -> u64 {

@@ -2,10 +2,10 @@
 
 use alloy::primitives::LogData;
 use alloy::sol_types::{SolCall, SolEvent, SolValue};
+use ditto_announcement::NOTICE_SLOTS;
 use ditto_chain::bindings::attestation_center::AttestationCenter as Center;
 use ditto_chain::bindings::hook::DittoHook;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_core::onchain_config::NOTICE_SLOTS;
 use ditto_protocol::edition::{EDITION, EditionStarts};
 use serde::Deserialize;
 

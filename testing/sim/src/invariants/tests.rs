@@ -1,9 +1,9 @@
 //! Checks that the checker detects each broken invariant.
 #![allow(clippy::unwrap_used)]
 
+use ditto_fixtures::{SLOT, domain, propose, signer, signer_key, task};
 use ditto_protocol::verdict::{Reason, VerdictVector};
 use ditto_protocol::wire::encode_batch;
-use ditto_testing::{SLOT, domain, propose, signer, signer_key, task};
 
 use super::*;
 

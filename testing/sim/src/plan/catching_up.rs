@@ -3,7 +3,7 @@
 //! All of them stall, as behind one provider. So operators that signed under the old rules would be a quorum, and the
 //! executed operations would show the wrong tip.
 
-use ditto_core::onchain_config::NOTICE_SLOTS;
+use ditto_announcement::NOTICE_SLOTS;
 
 use super::{FaultEvent, Setting};
 use crate::chain::{TipChange, View};

@@ -2,7 +2,7 @@
 //!
 //! It is drawn from its own random numbers, so it leaves the rest of a seed as it is.
 
-use ditto_core::onchain_config::NOTICE_SLOTS;
+use ditto_announcement::NOTICE_SLOTS;
 use ditto_support::proxy::provider::{Preset, Provider, RateRefusal};
 
 use super::{DETECTION_SLOTS, FaultEvent, Setting};

@@ -14,7 +14,7 @@ const CHUNK_BYTES: usize = 64 * 1024;
 
 /// Forwards a new TCP port of loopback to `port`, until the runtime ends. Returns the new port.
 pub fn delayed(port: u16, delay: Duration) -> io::Result<u16> {
-    let own = ditto_runtime::ports::free_port()?;
+    let own = ditto_daemon::ports::free_port()?;
     let listener = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, own))?;
     listener.set_nonblocking(true)?;
     let listener = TcpListener::from_std(listener)?;

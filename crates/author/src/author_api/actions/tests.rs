@@ -163,7 +163,7 @@ async fn pausing_and_resuming_take_one_call_and_then_are_done() {
         assert_eq!(change(&network, Action::Resume, 0, 0).await, None);
         for action in [Action::Pause, Action::Resume] {
             assert_eq!(change(&network, action, 0, NOW).await, None, "an ended session stays ended");
-            let revoked = Found { session: None, ..twice() };
+            let revoked = Registered { session: None, ..twice() };
             assert!(remaining_change(&network, &revoked, action).await.unwrap().is_none());
         }
     }
@@ -171,7 +171,7 @@ async fn pausing_and_resuming_take_one_call_and_then_are_done() {
 
 #[test]
 fn a_cancelled_workflow_can_only_be_revoked() {
-    let found = Found { cancelled: true, ..twice() };
+    let found = Registered { cancelled: true, ..twice() };
     let is_refused = |action: &str| {
         let request = json!({ "action": action, "account": found.workflow.account, "from": ACCOUNT });
         refusal(&serde_json::from_value(request).unwrap(), &found).is_some()

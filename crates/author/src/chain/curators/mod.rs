@@ -8,7 +8,7 @@ pub(crate) mod signing;
 use alloy::primitives::{Address, B256, Bytes};
 use ditto_chain::bindings::curators::Curators::Version;
 use ditto_chain::{Rpc, RpcError};
-use ditto_system::Untrusted;
+use ditto_host::Untrusted;
 use ditto_workflow::curated;
 
 use crate::chain::block::Block;

@@ -23,7 +23,7 @@ pub(crate) const PERIOD: u64 = 60;
 pub(crate) struct FeedFlags {
     /// A feed's value for the dry run: a text, a Pyth price such as 3000.5, or @FILE with a text or an answer of Pyth's
     /// Hermes. Repeatable
-    #[arg(long = "feed", value_name = "NAME=VALUE", value_parser = ditto_core::config::parse_key_value)]
+    #[arg(long = "feed", value_name = "NAME=VALUE", value_parser = ditto_config::parse_key_value)]
     pub values: Vec<(String, String)>,
     /// Take the other feeds' current values from this operator
     #[arg(long, env = "DITTO_OPERATOR_URL", value_name = "URL")]

@@ -5,7 +5,7 @@ fn execution(workflow: WorkflowId, slot: Slot, ended: Ended) -> Execution {
     let transaction = None;
     let at = None;
     let cost_wei = None;
-    Execution { workflow, slot, due: 0, ended, reason, transaction, at, cost_wei, has_transfers: false }
+    Execution { workflow, slot, due: 0, ended, reason, transaction, at, cost_wei, has_transfers: false, unconfirmed: 0 }
 }
 
 #[test]

@@ -19,7 +19,7 @@ use super::{Item, Operation, Outcome, Run, Stage};
 use crate::chain::cache::Cache;
 use crate::chain::moved::Payment;
 use crate::chain::network::Network;
-use crate::chain::published::Found;
+use crate::chain::published::Registered;
 
 /// Most due times without a run: almost three years of a daily schedule.
 const MAX_DUE_TIMES: usize = 1_000;
@@ -44,7 +44,7 @@ pub(crate) struct Ledger {
 
 impl Ledger {
     /// Reads the last `runs` runs, and the due times since. `found` may be any version of the workflow.
-    pub(crate) async fn read(network: &Network, found: &Found, runs: usize) -> anyhow::Result<Self> {
+    pub(crate) async fn read(network: &Network, found: &Registered, runs: usize) -> anyhow::Result<Self> {
         let unknown = "the network's slots are unknown: use `--node-url URL --contract-addr ADDRESS`";
         let pace = network.pace().context(unknown)?;
         let rules = network.block.rules.network(pace.schedule).context(unknown)?;

@@ -18,7 +18,7 @@ use super::deadlines::{Version, is_due_by_clock, leaves_items_to_owner};
 use crate::chain::following::content;
 use crate::chain::history::Chains;
 use crate::chain::network::Network;
-use crate::chain::published::{self, Found};
+use crate::chain::published::{self, Registered};
 use crate::chain::read_error::ReadError;
 use crate::chain::{index, logs, publication_time, recent, spent};
 use crate::model::payments::script;
@@ -44,7 +44,7 @@ pub(super) struct Lineage {
 
 impl Lineage {
     /// Reads the later versions, and the earlier ones until they have more than this many runs.
-    pub(super) async fn read(network: &Network, found: &Found, runs: usize) -> anyhow::Result<Self> {
+    pub(super) async fn read(network: &Network, found: &Registered, runs: usize) -> anyhow::Result<Self> {
         let account = found.workflow.account;
         let mut lineage = Self { current: (!found.cancelled).then_some(found.id), ..Self::default() };
         lineage.versions.insert(found.id, found.for_operators());
@@ -93,7 +93,7 @@ impl Lineage {
     pub(super) async fn read_dated_versions(
         &self,
         network: &Network,
-        found: &Found,
+        found: &Registered,
         pace: &Pace,
         oldest: WorkflowId,
     ) -> anyhow::Result<Vec<Version>> {
@@ -142,7 +142,7 @@ impl Lineage {
 }
 
 /// When the session ends or was revoked, in Unix seconds.
-async fn session_end(network: &Network, found: &Found) -> anyhow::Result<Option<u64>> {
+async fn session_end(network: &Network, found: &Registered) -> anyhow::Result<Option<u64>> {
     if let Some(session) = &found.session {
         return Ok(Some(session.validUntil.to()).filter(|end| *end != 0));
     }

@@ -12,7 +12,7 @@ use ditto_workflow::policy::Policy;
 use super::ledger::Ledger;
 use crate::chain::index::MAX_REQUESTS;
 use crate::chain::network::Network;
-use crate::chain::published::{self, Found};
+use crate::chain::published::{self, Registered};
 use crate::chain::{block_search, logs, residence};
 
 pub(crate) struct Terms {
@@ -22,7 +22,7 @@ pub(crate) struct Terms {
 
 impl Terms {
     /// The session's present terms, if it has a policy.
-    pub(crate) async fn present(network: &Network, found: &Found) -> anyhow::Result<Option<Self>> {
+    pub(crate) async fn present(network: &Network, found: &Registered) -> anyhow::Result<Option<Self>> {
         let Some(policy) = found.policy.clone() else { return Ok(None) };
         let request = limitsOfCall { account: found.workflow.account, sessionKey: found.workflow.sessionKey };
         let limits = network.rpc.call(network.contracts.validator_module, &request, network.block.hash).await?;
@@ -32,7 +32,7 @@ impl Terms {
     /// The last terms that a version of this workflow had.
     pub(crate) async fn for_version(
         network: &Network,
-        found: &Found,
+        found: &Registered,
         ledger: &Ledger,
         version: WorkflowId,
     ) -> anyhow::Result<Self> {

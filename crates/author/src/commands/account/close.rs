@@ -13,7 +13,7 @@ use crate::commands::addresses::recipient;
 use crate::commands::sending::{self, AccountFlags, OwnerCalls, OwnerFlags, as_flag};
 use crate::send::exit::Exit;
 use crate::system::println;
-use crate::trial::scheduled;
+use crate::vaults::scheduled;
 
 /// A last run or a token can change the balances while the first transaction is on its way.
 const ATTEMPTS: usize = 2;

@@ -4,7 +4,7 @@ use alloy::primitives::{Address, B256, Bytes, U256};
 use anyhow::{Context, ensure};
 use clap::Args;
 use ditto_chain::at;
-use ditto_core::terminal::{BOLD, DIM, GOOD};
+use ditto_host::terminal::{BOLD, DIM, GOOD};
 use ditto_tx::sender::{Intent, Sender};
 use serde_json::json;
 

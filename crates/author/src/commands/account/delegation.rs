@@ -9,7 +9,7 @@ use alloy::sol_types::SolCall;
 use anyhow::{Context, ensure};
 use ditto_chain::bindings::curators::DEPLOYER;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::revokeAllSessionsCall;
-use ditto_core::terminal::DIM;
+use ditto_host::terminal::DIM;
 use ditto_sandbox_api::Call;
 use ditto_tx::sender::Intent;
 

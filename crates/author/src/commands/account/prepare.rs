@@ -4,7 +4,7 @@
 use alloy::primitives::{Address, B256};
 use anyhow::{Context, bail, ensure};
 use clap::Args;
-use ditto_core::terminal::{BOLD, GOOD};
+use ditto_host::terminal::{BOLD, GOOD};
 use ditto_sandbox_api::Call;
 use ditto_tx::sender::Intent;
 use serde_json::json;

@@ -4,7 +4,7 @@ use alloy::primitives::{Address, U256};
 use anyhow::{Context, anyhow, bail, ensure};
 use clap::Args;
 use ditto_chain::at;
-use ditto_core::address::parse_address;
+use ditto_config::address::parse_address;
 
 use crate::chain::network::Network;
 use crate::chain::rehearsal;

@@ -2,8 +2,8 @@
 
 use alloy::primitives::{Address, B256};
 use anyhow::ensure;
-use ditto_core::terminal::DIM;
 use ditto_evaluator::{Diagnostic, rendered};
+use ditto_host::terminal::DIM;
 use ditto_tx::sender::{Intent, Sender};
 use serde_json::{Value, json};
 

@@ -1,10 +1,10 @@
 //! The part of `curate` that shows what an update means for each follower.
 
-use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_host::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 
 use crate::model::units::counted;
+use crate::status::followers::{Follower, Outcome, Survey};
 use crate::system::println;
-use crate::trial::followers::{Follower, Outcome, Survey};
 
 /// Prints one entry for each follower. The worst come last, next to the question whether to send.
 pub(super) fn show(survey: &Survey) {

@@ -14,7 +14,7 @@ use std::path::PathBuf;
 use alloy::primitives::Address;
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_core::address::parse_address;
+use ditto_config::address::parse_address;
 use ditto_evaluator::Code;
 use ditto_tx::sender::Sender;
 
@@ -68,7 +68,7 @@ pub(crate) struct CurateOptions {
     #[arg(long)]
     pub json: bool,
     /// Set one key of the manifest. Repeatable
-    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_core::config::parse_key_value)]
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = ditto_config::parse_key_value)]
     pub overrides: Vec<(String, String)>,
     /// Try the update for at most this many followers. With 0, they are not even searched
     #[arg(long, value_name = "NUMBER", default_value_t = MAX_TRIALS)]

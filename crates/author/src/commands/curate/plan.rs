@@ -6,8 +6,8 @@ use anyhow::bail;
 use ditto_chain::at;
 use ditto_chain::bindings::curators::{self, Curators};
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_core::terminal::with_causes;
 use ditto_evaluator::{Code, rendered};
+use ditto_host::terminal::with_causes;
 use ditto_tx::sender::Intent;
 use ditto_workflow::policy::Policy;
 use serde_json::json;
@@ -17,15 +17,15 @@ use super::warnings::{NOT_FOR_VAULTS, NOT_PUBLISHED, own_addresses};
 use crate::chain::block::{Block, Rules};
 use crate::chain::network::Network;
 use crate::chain::owners::optional;
+use crate::dry_run::{ScriptRunner, expected};
+use crate::lint::compile::{Built, build};
+use crate::lint::{self, Severity};
 use crate::model::manifest::{Form, Manifest};
 use crate::model::project::Project;
 use crate::model::{curated_steps, publication};
 use crate::send::risks;
+use crate::status::followers::{Survey, Update};
 use crate::system::PROGRAM;
-use crate::trial::compile::{Built, build};
-use crate::trial::followers::{Survey, Update};
-use crate::trial::hazards::{self, Severity};
-use crate::trial::{ScriptRunner, expected};
 
 /// The notice period that followers are advised to sign: a week.
 pub(super) const NOTICE: u64 = 604_800;
@@ -72,7 +72,7 @@ impl Curated<'_> {
         max_trials: usize,
         is_dry_run: bool,
     ) -> anyhow::Result<Plan> {
-        let mistake = hazards::find(project).into_iter().find(|hazard| hazard.severity == Severity::Error);
+        let mistake = lint::find(project).into_iter().find(|hazard| hazard.severity == Severity::Error);
         if let Some(mistake) = mistake {
             bail!("{}\n`{PROGRAM} check` shows where", mistake.problem);
         }

@@ -1,7 +1,7 @@
 //! The output of `curate`, as text and as JSON.
 
 use alloy::primitives::{Address, B256};
-use ditto_core::terminal::{BOLD, DIM, GOOD, hanging};
+use ditto_host::terminal::{BOLD, DIM, GOOD, hanging};
 use ditto_tx::sender::Intent;
 use serde_json::{Value, json};
 

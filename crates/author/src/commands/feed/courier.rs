@@ -153,7 +153,7 @@ impl Signer {
 fn reserve(record: &Path, earliest: u64, covered: u64, period: u64) -> anyhow::Result<u64> {
     let mut file = File::options().read(true).write(true).create(true).truncate(false).open(record)?;
     file.lock()?;
-    let recorded = match ditto_core::text::read_from(&file)?.trim() {
+    let recorded = match ditto_host::text::read_from(&file)?.trim() {
         "" => 0,
         text => text.parse().ok().context("it is damaged: remove it")?,
     };

@@ -1,6 +1,5 @@
 //! Finds out whether a workflow has not executed a message because of the message itself.
 
-use crate::trial::assessment::standing;
 use anyhow::ensure;
 use ditto_evaluator::Code;
 use ditto_workflow::registry::REVERTS;
@@ -10,8 +9,9 @@ use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
 use crate::chain::{operator, published};
 use crate::commands::feed::queue::{Failure, Period};
-use crate::trial::assessment::ScriptRun;
-use crate::trial::attempt;
+use crate::dry_run::attempt;
+use crate::dry_run::script_run::ScriptRun;
+use crate::status::standing;
 
 /// The problems that another message may not have. All others, such as missing funds, make a message wait.
 const OF_THE_MESSAGE: [Code; 8] = [

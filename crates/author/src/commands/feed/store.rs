@@ -12,7 +12,7 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail, ensure};
-use ditto_core::keystore::replace;
+use ditto_keys::keystore::replace;
 use serde::de::DeserializeOwned;
 
 use crate::commands::feed::queue::{Queue, SetAside};

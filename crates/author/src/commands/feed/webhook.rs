@@ -10,7 +10,7 @@ use axum::Router;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::routing::post;
-use ditto_core::serve_http;
+use ditto_telemetry::serve_http;
 use serde_json::value::RawValue;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
@@ -64,7 +64,7 @@ async fn receive(State(webhook): State<Arc<Webhook>>, request: Request) -> Resul
     let body = axum::body::to_bytes(body, MAX_BODY).await;
     let body = body.map_err(|_| (StatusCode::PAYLOAD_TOO_LARGE, format!("a message may have {MAX_BODY} bytes")))?;
     let invalid = |error: anyhow::Error| (StatusCode::BAD_REQUEST, format!("{error:#}"));
-    let message = ditto_core::text::of(&body).context("the message").map_err(invalid)?;
+    let message = ditto_host::text::of(&body).context("the message").map_err(invalid)?;
     let text = dispatcher.signer.select(&message).map_err(invalid)?;
     let (receipt, has_id) = receipt(&head.headers, &message, &text, id_pointer.as_deref()).map_err(invalid)?;
     match dispatcher.accept(receipt, &text) {

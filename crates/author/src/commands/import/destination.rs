@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use alloy::primitives::Address;
 use anyhow::Context;
 use clap::Args;
-use ditto_core::address::parse_address;
-use ditto_core::terminal::{BOLD, GOOD};
+use ditto_config::address::parse_address;
+use ditto_host::terminal::{BOLD, GOOD};
 use serde_json::{Value, json};
 
 use crate::chain::nodes::RpcFlag;

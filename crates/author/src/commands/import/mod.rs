@@ -17,12 +17,13 @@ use std::path::{Path, PathBuf};
 use alloy::primitives::{Address, B256};
 use anyhow::{Context, bail};
 use clap::{Args, Subcommand};
-use ditto_core::address::parse_address;
-use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_config::address::parse_address;
+use ditto_host::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use serde::Serialize;
 use serde_json::Value;
 
 use self::destination::{Destination, directory_in};
+use crate::chain::run_report::{self, CallReport};
 use crate::commands::scaffold::{self, Network};
 use crate::model::decoder::Decoder;
 use crate::model::document::{self, Import, ImportError, ImportedJob, MAX_DOCUMENT, Options};
@@ -30,7 +31,6 @@ use crate::model::project::{MANIFEST, Project};
 use crate::model::units::{bytes, counted};
 use crate::model::{describe, publication};
 use crate::system::{self, PROGRAM, println};
-use crate::trial::report::{self, CallReport};
 
 /// Maximum number of documents in one directory.
 const MAX_DOCUMENTS: usize = 1_000;
@@ -340,7 +340,7 @@ fn report(project: &Project, job: &ImportedJob, directory: &Path) -> JobReport {
         due: describe::triggers(&project.manifest),
         limits: describe::limits(&project.manifest),
         added: Vec::new(),
-        calls: report::of_calls(&job.calls, &decoder),
+        calls: run_report::of_calls(&job.calls, &decoder),
         code_hash: job.code_hash,
         code_bytes: job.code.len(),
     }
@@ -381,7 +381,7 @@ fn print(report: &DocumentReport) {
             entry("added", added);
         }
         for call in &made.calls {
-            entry("call", &crate::trial::report::in_words(call));
+            entry("call", &crate::chain::run_report::in_words(call));
         }
         entry("code", &format!("{}, hash {}", bytes(made.code_bytes as u64), made.code_hash));
     }

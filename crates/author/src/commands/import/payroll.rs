@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use alloy::primitives::Address;
 use anyhow::Context;
 use clap::Args;
-use ditto_core::address::parse_address;
-use ditto_core::terminal::hanging;
+use ditto_config::address::parse_address;
+use ditto_host::terminal::hanging;
 use serde_json::json;
 
 use crate::chain::nodes::{self, At};
@@ -14,12 +14,12 @@ use crate::commands::import::destination::{Destination, directory_in, keep_if_va
 use crate::commands::import::endpoint::Endpoint;
 use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
+use crate::lint::payments::Token;
 use crate::model::payments::columns::Choices;
 use crate::model::payments::list::List;
 use crate::model::tokens::decimal;
 use crate::model::units::counted;
 use crate::system;
-use crate::trial::hazards::payments::Token;
 
 const TABLE: &str = include_str!("../template/payroll.toml");
 /// The name of the file's copy.

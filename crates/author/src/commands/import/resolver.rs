@@ -8,8 +8,8 @@ use alloy::json_abi::Function;
 use alloy::primitives::{Address, Bytes, hex};
 use anyhow::{bail, ensure};
 use clap::Args;
-use ditto_core::address::parse_address;
-use ditto_core::terminal::hanging;
+use ditto_config::address::parse_address;
+use ditto_host::terminal::hanging;
 use serde_json::json;
 
 use crate::commands::import::destination::{Destination, directory_in, keep_if_valid};

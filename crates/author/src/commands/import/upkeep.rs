@@ -6,8 +6,8 @@
 use alloy::primitives::{Address, Bytes, hex};
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_core::address::parse_address;
-use ditto_core::terminal::{BOLD, DIM, GOOD, hanging};
+use ditto_config::address::parse_address;
+use ditto_host::terminal::{BOLD, DIM, GOOD, hanging};
 use serde_json::json;
 
 use crate::chain::nodes::RpcFlag;

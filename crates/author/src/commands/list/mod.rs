@@ -2,35 +2,34 @@
 
 mod vaults;
 
-use crate::chain::index;
-use crate::chain::inspect::WorkflowStatus;
-use crate::commands::status::health_style;
-use crate::model::state::State;
-use crate::trial::assessment::{Finding, Report, RunScript, Scope, Verdict};
-use crate::trial::attempt;
-use crate::trial::listing::{self, executed};
-use crate::trial::sources::Sources;
-use alloy::primitives::B256;
-use ditto_workflow::registry::REVERTS;
-use serde::Serialize;
 use std::collections::BTreeSet;
 
-use alloy::primitives::Address;
+use alloy::primitives::{Address, B256};
 use anyhow::Context;
 use clap::Args;
-use ditto_core::address::parse_address;
-use ditto_core::terminal::{BAD, BOLD, DIM, WARNING, hanging};
+use ditto_config::address::parse_address;
 use ditto_evaluator::Code;
+use ditto_host::terminal::{BAD, BOLD, DIM, WARNING, hanging};
 use ditto_protocol::task::WorkflowId;
+use ditto_workflow::registry::REVERTS;
+use serde::Serialize;
 use serde_json::json;
 
 use crate::chain::cache::Cache;
+use crate::chain::inspect::WorkflowStatus;
+use crate::chain::local_names::LocalNames;
 use crate::chain::locate::NetworkFlags;
-use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
-use crate::chain::pruning;
+use crate::chain::{index, pruning};
+use crate::commands::status::health_style;
+use crate::dry_run::attempt;
+use crate::dry_run::script_run::RunScript;
+use crate::model::state::State;
 use crate::model::units::{counted, date};
+use crate::status::listing::{self, executed};
+use crate::status::{Finding, Report, Scope, Verdict};
 use crate::system::{PROGRAM, eprintln, println};
+use crate::vaults::sources::Sources;
 
 #[derive(Args)]
 pub(crate) struct ListOptions {
@@ -81,7 +80,7 @@ pub(crate) async fn run(options: &ListOptions) -> anyhow::Result<bool> {
         "no account given. Name the smart account with `--account ADDRESS`, or with `--owner ADDRESS` the owner of accounts and vaults",
     )?;
     let listed = match &sources.network {
-        Some(network) => Some(Listed::read(network, account, &Nearby::of(&options.network), options).await?),
+        Some(network) => Some(Listed::read(network, account, &LocalNames::of(&options.network), options).await?),
         None => None,
     };
     let passes = !options.check || listed.iter().all(Listed::passes_check);
@@ -155,9 +154,14 @@ struct Line {
 }
 
 impl Listed {
-    async fn read(network: &Network, account: Address, nearby: &Nearby, options: &ListOptions) -> anyhow::Result<Self> {
+    async fn read(
+        network: &Network,
+        account: Address,
+        names: &LocalNames,
+        options: &ListOptions,
+    ) -> anyhow::Result<Self> {
         let script = (!options.no_run).then_some(attempt::for_assessment as RunScript);
-        let scope = Scope { script, ..Scope::new(network, &nearby.known) };
+        let scope = Scope { script, ..Scope::new(network, &names.known) };
         let reports =
             listing::reports(&scope, account, index::published(network, account).await?, REVERTS, None).await?;
         let now = network.block.timestamp;
@@ -168,10 +172,10 @@ impl Listed {
             let status @ WorkflowStatus { found, .. } = &report.status;
             Line {
                 workflow: found.id,
-                name: nearby.name(found),
+                name: names.name(found),
                 state: status.state,
                 code_hash: found.workflow.codeHash,
-                triggers: found.describe_triggers(&nearby.known),
+                triggers: found.describe_triggers(&names.known),
                 next: status.next(network, 1).first().map(|next| next.at),
                 valid_until: Some(found.window().1).filter(|until| *until != 0),
                 executed: status.executed,
@@ -279,9 +283,9 @@ async fn list_owner(sources: &Sources, owner: Address, options: &ListOptions) ->
     let (owned_accounts, owned_vaults) = sources.owned_by(owner).await?;
     let mut accounts = Vec::new();
     if let Some(network) = &sources.network {
-        let nearby = Nearby::of(&options.network);
+        let names = LocalNames::of(&options.network);
         for account in owned_accounts {
-            accounts.push(Listed::read(network, account, &nearby, options).await?);
+            accounts.push(Listed::read(network, account, &names, options).await?);
         }
     }
     let passes = !options.check || accounts.iter().all(Listed::passes_check);
@@ -319,7 +323,7 @@ async fn list_owner(sources: &Sources, owner: Address, options: &ListOptions) ->
 mod tests {
     use super::*;
     use crate::fixtures::{report, twice};
-    use crate::trial::assessment::Facts;
+    use crate::status::Facts;
 
     #[test]
     fn a_workflow_without_a_name_has_no_gap_for_it() {

@@ -1,18 +1,18 @@
 //! Prints vaults as text.
 
 use alloy::primitives::U256;
-use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_evaluator::Code;
+use ditto_host::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 
 use crate::chain::published::times;
 use crate::model::amount::{Amount, ether};
 use crate::model::sentence;
 use crate::model::units::{counted, date, grouped, in_largest_unit};
 use crate::system::println;
-use crate::trial::vaults::next::Next;
-use crate::trial::vaults::payments::{Projection, Tokens, Unpaid};
-use crate::trial::vaults::runs::{Run, Runs};
-use crate::trial::vaults::{State, Vault, VaultWorkflow, Vaults};
+use crate::vaults::next::Next;
+use crate::vaults::payments::{Projection, Tokens, Unpaid};
+use crate::vaults::runs::{Run, Runs};
+use crate::vaults::{State, Vault, VaultWorkflow, Vaults};
 
 /// Runs of a workflow that are shown one by one. The JSON has more.
 const RUNS: usize = 5;
@@ -202,7 +202,7 @@ fn runs_summary(runs: &Runs, cost: &str) -> String {
     format!("succeeded {}{failures}, for {cost} in all{last}", times(*succeeded))
 }
 
-fn cost(paid: &crate::trial::vaults::runs::Paid) -> String {
+fn cost(paid: &crate::vaults::runs::Paid) -> String {
     format!("{}{}", if paid.cost_is_estimated { "about " } else { "" }, rounded(paid.cost_wei))
 }
 
@@ -222,7 +222,7 @@ mod tests {
     use alloy::primitives::{Address, B256};
 
     use super::*;
-    use crate::trial::vaults::payments::tests::payment;
+    use crate::vaults::payments::tests::payment;
 
     #[test]
     fn affordable_payments_are_shown_once_for_all_workflows() {

@@ -7,13 +7,12 @@
 
 mod summary;
 
-use crate::trial::assessment::standing;
 use alloy::primitives::{B256, U256};
 use alloy::rpc::types::TransactionReceipt;
 use alloy::sol_types::SolEvent;
 use ditto_chain::ContractsConfig;
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_core::terminal::{DIM, GOOD, WARNING, hanging};
+use ditto_host::terminal::{DIM, GOOD, WARNING, hanging};
 use ditto_tx::sender::Sender;
 
 use crate::chain::block::Block;
@@ -31,6 +30,7 @@ use crate::send::options::{PublishOptions, SigningFlags};
 use crate::send::preparation::{Keys, Prepared};
 use crate::send::steps::{Step, operation_gas, transaction_gas};
 use crate::send::{operation, risks};
+use crate::status::standing;
 use crate::system::{PROGRAM, println};
 
 /// Publishes the workflow.

@@ -1,16 +1,15 @@
 //! The output of `publish` before it prompts: the plan and its cost, as text and as JSON.
 
 use alloy::primitives::{B256, U256};
-use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_evaluator::rendered;
+use ditto_host::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_tx::sender::{Payer, REPLACEMENT_NOTE};
 use serde_json::{Value, json};
 
 use crate::chain::feeds;
 use crate::model::amount::Amount;
-use crate::model::limits;
 use crate::model::units::grouped;
-use crate::model::wait;
+use crate::model::{limits, wait};
 use crate::send::preparation::Prepared;
 use crate::send::steps::{Step, Steps};
 use crate::system::println;

@@ -16,7 +16,7 @@ use crate::chain::items::terms::Terms;
 use crate::chain::items::{Item, Ledger, Outcome, Run, Stage};
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
-use crate::chain::published::Found;
+use crate::chain::published::Registered;
 use crate::chain::residence::Residence;
 use crate::chain::simulator::Assumed;
 use crate::model::decoder::Decoder;
@@ -96,7 +96,7 @@ impl<'a> Choice<'a> {
     pub(super) async fn keep_payable(
         &mut self,
         network: &Network,
-        found: &Found,
+        found: &Registered,
         ledger: &Ledger,
         decoder: &Decoder,
     ) -> anyhow::Result<()> {
@@ -185,7 +185,12 @@ fn versions(run: &Run, item: &Item) -> [WorkflowId; 2] {
 }
 
 impl Permits {
-    async fn read(network: &Network, found: &Found, ledger: &Ledger, items: &[(&Run, &Item)]) -> anyhow::Result<Self> {
+    async fn read(
+        network: &Network,
+        found: &Registered,
+        ledger: &Ledger,
+        items: &[(&Run, &Item)],
+    ) -> anyhow::Result<Self> {
         let mut by_version = BTreeMap::new();
         for version in items.iter().flat_map(|(run, item)| versions(run, item)) {
             if let Entry::Vacant(entry) = by_version.entry(version) {

@@ -5,16 +5,15 @@
 
 mod choice;
 
-use crate::trial::attempt;
 use std::collections::BTreeSet;
 
 use anyhow::{Context, ensure};
 use chrono::{DateTime, Utc};
 use clap::Args;
-use ditto_core::terminal::{DIM, WARNING};
 use ditto_evaluator::Key;
+use ditto_host::Untrusted;
+use ditto_host::terminal::{DIM, WARNING};
 use ditto_protocol::task::WorkflowId;
-use ditto_system::Untrusted;
 use serde_json::json;
 
 use self::choice::Choice;
@@ -23,15 +22,15 @@ use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
 use crate::chain::items::{Item, Ledger, Outcome, Run, Stage};
 use crate::chain::network::Network;
-use crate::chain::published::{self, Found};
-use crate::chain::revision;
+use crate::chain::published::{self, Registered};
+use crate::chain::{revision, run_report};
 use crate::commands::sending::{OwnerCalls, OwnerFlags, nothing, send};
+use crate::dry_run::attempt;
 use crate::model::decoder::Decoder;
 use crate::model::tokens::Units;
 use crate::model::units::{counted, timestamp};
+use crate::status::open_items::{self, Missed, Unnamed};
 use crate::system::{eprintln, println};
-use crate::trial::open_items::{self, Missed, Unnamed};
-use crate::trial::report;
 
 /// Most other runs that are named: a year of monthly ones.
 const NAMED_RUNS: usize = 12;
@@ -254,7 +253,7 @@ fn warn_of_old_addresses(choice: &Choice<'_>, ledger: &Ledger) {
 }
 
 /// The keys of the workflow's present list; `None` if its script cannot run.
-async fn present_keys(network: &Network, found: &Found, ledger: &Ledger) -> Option<Vec<String>> {
+async fn present_keys(network: &Network, found: &Registered, ledger: &Ledger) -> Option<Vec<String>> {
     if let Some(sheet) = ledger.latest_sheet() {
         return Some(sheet.keys().map(Key::to_string).collect());
     }
@@ -282,8 +281,8 @@ fn show(choice: &Choice<'_>, settles: bool, decoder: &Decoder) {
             println!("  {DIM}settle{DIM:#} {name}, without a payment");
             continue;
         }
-        for call in report::of_calls(&item.calls, decoder) {
-            println!("  {DIM}pay{DIM:#}    {name}: {}", report::in_words(&call));
+        for call in run_report::of_calls(&item.calls, decoder) {
+            println!("  {DIM}pay{DIM:#}    {name}: {}", run_report::in_words(&call));
         }
     }
     for (item, reason) in &choice.left {

@@ -2,17 +2,17 @@
 
 mod show;
 
-use crate::trial::dry_run::DryRun;
 use anyhow::{Context, bail};
 use ditto_evaluator::{Code, Diagnostic, rendered};
 use serde::Serialize;
 
 use crate::chain::{following, nodes};
+use crate::dry_run::result::DryRun;
+use crate::dry_run::simulation::{RunOptions, simulate};
+use crate::dry_run::{ScriptRunner, log_notes};
 use crate::model::project::Project;
 use crate::send::network_override;
 use crate::system::println;
-use crate::trial::simulation::{RunOptions, simulate};
-use crate::trial::{ScriptRunner, log_notes};
 
 #[derive(Serialize)]
 struct Json<'a> {

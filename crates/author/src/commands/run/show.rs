@@ -1,21 +1,21 @@
 //! Displays a run's report for people.
 
 use alloy::primitives::U256;
-use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_evaluator::Code;
+use ditto_host::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_sandbox_api::outcome::Outcome;
 use serde_json::Value;
 
 use crate::chain::holding::Holding;
+use crate::chain::run_report::{CallReport, Cost, ReadReport, Trial, Verdict, in_words};
 use crate::chain::sponsor::Sponsor;
+use crate::dry_run::result::DryRun;
 use crate::model::amount::Amount;
 use crate::model::decoder::bytes as hex;
 use crate::model::project::Project;
 use crate::model::tokens::is_ether;
 use crate::model::units::{bytes, counted, date, grouped};
 use crate::system::{IS_NATIVE, println};
-use crate::trial::dry_run::DryRun;
-use crate::trial::report::{CallReport, Cost, ReadReport, Trial, Verdict, in_words};
 
 /// Columns before the text of an entry: two spaces, the entry's name, one space.
 const INDENT: usize = 10;

@@ -17,9 +17,9 @@ use crate::model::amount::Amount;
 use crate::model::outcome::Attempt;
 use crate::model::state::State;
 use crate::model::units::{digits, maybe_digits};
-use crate::trial::assessment::{Finding, Verdict};
-use crate::trial::losses::Losses;
-use crate::trial::status::Details;
+use crate::status::details::Details;
+use crate::status::losses::Losses;
+use crate::status::{Finding, Verdict};
 
 /// Times are in Unix seconds.
 #[derive(Serialize)]

@@ -3,46 +3,44 @@
 
 mod json;
 
-use self::json::Status;
-use crate::chain::published::Found;
-use crate::trial::attempt;
-use ditto_core::terminal::Style;
-use ditto_workflow::registry::triggers::Trigger;
 use std::path::PathBuf;
 
 use alloy::primitives::U256;
 use clap::Args;
-use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_evaluator::{Code, Diagnostic};
-use ditto_system::Untrusted;
+use ditto_host::Untrusted;
+use ditto_host::terminal::{BAD, BOLD, DIM, GOOD, Style, WARNING, hanging};
+use ditto_workflow::registry::triggers::Trigger;
 
+use self::json::Status;
 use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
 use crate::chain::executions::{Ended, Execution};
 use crate::chain::feed_status::FeedState;
 use crate::chain::headroom::Headroom;
+use crate::chain::local_names::LocalNames;
 use crate::chain::locate::NetworkFlags;
-use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::permissions::Permissions;
-use crate::chain::published::times;
+use crate::chain::published::{Registered, times};
 use crate::chain::read_error::ReadError;
 use crate::chain::residence::Residence;
 use crate::chain::session_id::SessionId;
 use crate::chain::sponsor::Sponsor;
 use crate::chain::{governance, operator, pruning};
 use crate::commands::items_csv;
+use crate::dry_run::script_run::RunScript;
+use crate::dry_run::{attempt, log_notes};
 use crate::model::amount::Amount;
 use crate::model::outcome::Attempt;
 use crate::model::state::State;
 use crate::model::units::date;
 use crate::model::{describe, session};
+use crate::status::details::Details;
+use crate::status::losses::{self, Losses, retry_advice};
+use crate::status::{Finding, Health, Report, Scope, Verdict};
 use crate::system::{PROGRAM, println};
-use crate::trial::assessment::{Finding, Health, Report, RunScript, Scope, Verdict};
-use crate::trial::log_notes;
-use crate::trial::losses::{self, Losses, retry_advice};
-use crate::trial::status::Details;
 
 /// Columns before the text of an entry.
 const INDENT: usize = 12;
@@ -89,7 +87,7 @@ pub(crate) async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
     let network = Network { operator: options.operator.clone(), ..options.network.open().await? };
     let _cache = Cache::open(&network);
     let id = options.id.id(&network).await?;
-    let nearby = Nearby::of(&options.network);
+    let names = LocalNames::of(&options.network);
     let operator = match &options.operator {
         Some(url) => operator::report(url, id).await?,
         None => operator::Report::default(),
@@ -98,7 +96,7 @@ pub(crate) async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
         nodes: &options.rpc,
         script: (!options.no_run).then_some(attempt::for_assessment as RunScript),
         searched_runs: if options.csv.is_some() { items_csv::RUNS } else { losses::RUNS },
-        ..Scope::new(&network, &nearby.known)
+        ..Scope::new(&network, &names.known)
     };
     let mut details = Details::read(&scope, id, options.last.into(), operator).await?;
     let mut warnings = warnings(&network, &details).await;
@@ -107,7 +105,7 @@ pub(crate) async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
         warnings.extend(Code::EndpointIncomplete.warnings(incomplete));
     }
     details.report.findings.extend(warnings.into_iter().map(Finding::Checked));
-    let status = Status::new(&network, &details, nearby.name(&details.report.status.found));
+    let status = Status::new(&network, &details, names.name(&details.report.status.found));
     if options.json {
         println!("{}", serde_json::to_string_pretty(&status)?);
     } else {
@@ -149,7 +147,7 @@ pub(super) fn health_style(health: Health) -> Style {
 }
 
 /// Whether the clock alone makes it due.
-fn is_by_clock(found: &Found) -> bool {
+fn is_by_clock(found: &Registered) -> bool {
     found.options().feed_triggers.is_empty()
         && found.triggers().is_ok_and(|triggers| !triggers.iter().any(Trigger::reads_a_chain))
 }
@@ -499,6 +497,7 @@ mod tests {
             at: None,
             cost_wei: None,
             has_transfers: false,
+            unconfirmed: 0,
         };
         let failed = ReadError::from(RpcError::Node { chain: 1, code: -32_603, message: "internal error".into() });
         let text = describe_execution(&execution, Some(&failed));

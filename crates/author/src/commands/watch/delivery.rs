@@ -7,8 +7,8 @@ use std::collections::VecDeque;
 use std::path::Path;
 
 use anyhow::Context;
-use ditto_core::terminal::{BAD, GOOD};
 use ditto_evaluator::{Code, Diagnostic, Severity};
+use ditto_host::terminal::{BAD, GOOD};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 

@@ -9,7 +9,6 @@ mod once;
 mod troubles;
 mod updates;
 
-use crate::chain::operator;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::pin::pin;
@@ -18,9 +17,9 @@ use std::time::Duration;
 use alloy::primitives::Address;
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_core::address::parse_address;
-use ditto_core::terminal::{DIM, WARNING, with_causes};
+use ditto_config::address::parse_address;
 use ditto_evaluator::Code;
+use ditto_host::terminal::{DIM, WARNING, with_causes};
 use ditto_protocol::task::WorkflowId;
 use futures::future::{Either, pending, select};
 
@@ -30,21 +29,22 @@ use crate::chain::chosen::Chosen;
 use crate::chain::following::Following;
 use crate::chain::index::{Publication, published};
 use crate::chain::inspect::{self, WorkflowStatus};
+use crate::chain::local_names::LocalNames;
 use crate::chain::locate::NetworkFlags;
-use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::webhook::Webhook;
-use crate::chain::{governance, pruning};
+use crate::chain::{governance, operator, pruning};
+use crate::dry_run::{attempt, log_notes};
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::trouble::{Kind, Open, WATCHER_KEY, vault_key};
 use crate::model::units::{counted, date};
+use crate::status::overdue::patience;
+use crate::status::{Finding, Memory, Report, Scope, summary};
 use crate::system::{self, PROGRAM, eprintln, println};
-use crate::trial::assessment::{Finding, Memory, Report, Scope};
-use crate::trial::overdue::patience;
-use crate::trial::sources::Sources;
-use crate::trial::{attempt, log_notes, summary, vaults};
+use crate::vaults;
+use crate::vaults::sources::Sources;
 
 /// The number of consecutive failed checks after which the watcher reports that it cannot read the chain. Silence would
 /// look healthy.
@@ -163,7 +163,7 @@ struct Targets {
 
 struct Watcher<'a> {
     options: &'a WatchOptions,
-    nearby: Nearby,
+    names: LocalNames,
     memory: BTreeMap<WorkflowId, Memory>,
     /// The codes of what was printed about each workflow's last check.
     printed: BTreeMap<WorkflowId, Vec<Code>>,
@@ -179,10 +179,10 @@ struct Watcher<'a> {
 
 impl<'a> Watcher<'a> {
     fn new(options: &'a WatchOptions) -> Self {
-        let nearby = Nearby::of(&options.network);
+        let names = LocalNames::of(&options.network);
         Self {
             options,
-            nearby,
+            names,
             memory: BTreeMap::new(),
             printed: BTreeMap::new(),
             has_checked: false,
@@ -335,7 +335,7 @@ impl<'a> Watcher<'a> {
         let is_version =
             |other: &Publication| named.iter().any(|(id, key)| *id <= other.id && *key == other.workflow.sessionKey);
         found.retain(|publication| wanted.is_empty() || is_version(publication));
-        let status = inspect::all(network, account, found, summary::REPEATED, &self.nearby.known).await?;
+        let status = inspect::all(network, account, found, summary::REPEATED, &self.names.known).await?;
         let is_over = |status: &WorkflowStatus| matches!(status.state, State::Cancelled | State::Done);
         if !self.has_checked {
             let running = status.iter().filter(|status| !is_over(status)).count();
@@ -347,7 +347,7 @@ impl<'a> Watcher<'a> {
             let (report, current) = self.troubles(network, status, open).await;
             let status = &report.status;
             let id = status.found.id;
-            let name = self.nearby.name(&status.found).map_or_else(String::new, |name| format!(" ({name})"));
+            let name = self.names.name(&status.found).map_or_else(String::new, |name| format!(" ({name})"));
             let subject = format!("workflow {id}{name}");
             messages.extend(once::notices(&report, &subject, open));
             let losses = once::losses(&report, &subject, open);
@@ -401,7 +401,7 @@ impl<'a> Watcher<'a> {
             nodes: &self.options.rpc,
             patience: self.options.patience.unwrap_or_else(|| patience(network)),
             script: Some(attempt::for_assessment),
-            ..Scope::new(network, &self.nearby.known)
+            ..Scope::new(network, &self.names.known)
         };
         let (operator, blindness) = match ask_operator(network, &status).await {
             Ok(operator) => (operator, None),

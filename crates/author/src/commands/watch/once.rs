@@ -1,15 +1,14 @@
 //! The messages about what has no recovery. Each is sent once.
 
 use ditto_evaluator::Code;
-use ditto_system::Untrusted;
+use ditto_host::Untrusted;
 
 use super::delivery::{Notification, with_codes};
 use crate::model::state::State;
 use crate::model::trouble::{Kind, Open};
 use crate::model::units::{counted, date};
-use crate::trial::assessment::{Finding, Report};
-use crate::trial::losses::retry_advice;
-use crate::trial::open_items;
+use crate::status::losses::retry_advice;
+use crate::status::{Finding, Report, open_items};
 
 /// Announces a pause after reverts, whose failure is already open, and asks for a publication that chooses how long triggers
 /// on another chain wait.

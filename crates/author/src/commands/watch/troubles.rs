@@ -10,7 +10,7 @@ use crate::chain::network::Network;
 use crate::model::state::State;
 use crate::model::trouble::Kind;
 use crate::model::units::date;
-use crate::trial::assessment::{Finding, Report, Verdict};
+use crate::status::{Finding, Report, Verdict};
 
 /// A workflow's current problems, each with its text. It warns when the funds pay for fewer than `low` runs, and adds that to the
 /// findings.

@@ -1,15 +1,15 @@
 //! Tries a curator's update for the notification that announces it.
 
-use ditto_core::terminal::with_causes;
+use ditto_host::terminal::with_causes;
 
 use crate::chain::following::Announced;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
-use crate::chain::published::Found;
-use crate::trial::followers;
+use crate::chain::published::Registered;
+use crate::status::followers;
 
 /// The lines that follow the announcement.
-pub(super) async fn prediction(network: &Network, found: &Found, update: &Announced, nodes: &[RpcFlag]) -> String {
+pub(super) async fn prediction(network: &Network, found: &Registered, update: &Announced, nodes: &[RpcFlag]) -> String {
     let version = update.version;
     match Box::pin(followers::preview(network, found, update.from, nodes)).await {
         Ok(tried) => {

@@ -149,7 +149,7 @@ fn exceeded_limits_are_reported() {
 
     let decoder = crate::model::decoder::Decoder::gather(&manifest, "");
     let policy = publication::policy(&manifest).unwrap();
-    let verdict = crate::trial::policy_check::policy(&manifest, &policy, &[transfer(0x13, 1)], &decoder);
+    let verdict = crate::dry_run::policy_check::policy(&manifest, &policy, &[transfer(0x13, 1)], &decoder);
     assert!(!verdict.allowed && verdict.breach.unwrap().contains("session's limits"));
 }
 

@@ -16,7 +16,7 @@ use alloy::sol_types::SolCall;
 use chrono::DateTime;
 use ditto_chain::bindings::registry::WorkflowRegistry::saveStateCall;
 use ditto_chain::{ChainConfig, ContractsConfig};
-use ditto_core::config::{ConfigError, Layers, Loaded};
+use ditto_config::{ConfigError, Layers, Loaded};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::paymaster::Paymaster;
 use ditto_workflow::feeds::Source;

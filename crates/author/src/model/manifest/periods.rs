@@ -5,7 +5,7 @@
 //! A duration is rounded up to whole slots, with a warning, and takes no `phase`. `publish` needs the network's slots
 //! for that. Without them, `check` and `run` assume 12 seconds.
 
-use ditto_core::config::duration_seconds;
+use ditto_config::duration_seconds;
 use ditto_protocol::clock::SlotSchedule;
 use serde_json::{Map, Value};
 

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use ditto_core::address::mistyped;
+use ditto_config::address::mistyped;
 use serde_json::{Map, Value};
 
 use super::ManifestError;

@@ -2,7 +2,7 @@
 //! so such an amount is refused.
 
 use alloy::primitives::U256;
-use ditto_core::text::UNDECODED;
+use ditto_host::text::UNDECODED;
 
 use crate::model::payments::error::{Cause, Mistake};
 

@@ -1,6 +1,6 @@
 //! Recognises the names of currencies and tokens, and compares them with a token's symbol.
 
-use ditto_core::text::UNDECODED;
+use ditto_host::text::UNDECODED;
 
 /// Codes of ISO 4217 in which salaries are common.
 const FIAT: [&str; 48] = [

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use alloy::primitives::Address;
-use ditto_core::address::{AddressError, parse_address};
+use ditto_config::address::{AddressError, parse_address};
 
 use crate::model::payments::amounts::{self, Written, is_digits};
 use crate::model::payments::columns::{Choices, Columns, Layout};

@@ -1,6 +1,6 @@
 //! The words in a column's name or a cell, and those that may say whether a row is paid.
 
-use ditto_core::text::UNDECODED;
+use ditto_host::text::UNDECODED;
 
 /// Words against a payment, in a cell or in a column's name.
 pub(super) const AGAINST: &[&str] = &[

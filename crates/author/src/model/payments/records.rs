@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ditto_core::text::{self, UNDECODED};
+use ditto_host::text::{self, UNDECODED};
 
 use crate::model::payments::amounts::is_number;
 use crate::model::payments::error::{Cause, MAX_BYTES, MAX_CELLS, MAX_ROWS, Mistake};

@@ -12,7 +12,7 @@ use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
 
 use crate::chain::history::Chains;
-use crate::chain::published::Found;
+use crate::chain::published::Registered;
 
 pub(super) struct Previous {
     pub workflow: Arc<Workflow>,
@@ -53,7 +53,7 @@ pub(super) struct Begun {
 }
 
 impl Previous {
-    pub(super) async fn read(chains: &Chains<'_>, found: &Found, now: u64) -> Self {
+    pub(super) async fn read(chains: &Chains<'_>, found: &Registered, now: u64) -> Self {
         let workflow = chains.workflow.clone();
         let at = chains.now();
         let pins = at.history.pin_times(chains.rules.target_chain);

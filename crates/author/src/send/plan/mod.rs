@@ -15,13 +15,13 @@ pub(crate) use self::calls::{is_same, read_options};
 pub(crate) use self::target::{Target, wanted};
 use crate::chain::index::Publication;
 use crate::chain::network::Network;
+use crate::dry_run::script_run::RunScript;
 use crate::model::decoder::Decoder;
 use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::Manifest;
 use crate::model::units::bytes;
 use crate::send::edit::{Changes, Sending};
 use crate::send::onchain::OnChain;
-use crate::trial::assessment::RunScript;
 
 /// What happens to the earlier versions and their state.
 #[derive(Clone, Copy, Default)]

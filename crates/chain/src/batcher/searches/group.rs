@@ -9,9 +9,9 @@ use tokio::sync::oneshot;
 
 use super::joining::admit;
 use super::progress::{Kept, Progress};
-use crate::log_reader::Unverified;
-use crate::outage::is_filters_fault;
-use crate::pager::{End, page_blocks};
+use crate::logs::log_reader::Unverified;
+use crate::logs::outage::is_filters_fault;
+use crate::logs::pager::{End, page_blocks};
 use crate::{Batcher, LogFilter, Page, Pager, RpcError};
 
 pub(super) type Found = Result<Vec<Log>, RpcError>;

@@ -10,7 +10,7 @@ use alloy::eips::BlockNumHash;
 use alloy::rpc::types::Log;
 use parking_lot::Mutex;
 
-use crate::logs::cache::bytes_of;
+use crate::wire::log_filter::cache::bytes_of;
 use crate::{LogFilter, Page};
 
 /// Most searches whose pages are kept.

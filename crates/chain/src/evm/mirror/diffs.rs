@@ -14,7 +14,7 @@ use serde_json::json;
 use serde_json::value::RawValue;
 
 use super::super::source::{LoadError, Source};
-use crate::headers::Headers;
+use crate::wire::headers::Headers;
 use crate::{Anchor, Request};
 
 /// Most blocks that are traced for one step. After a longer gap, reloading costs the node less.

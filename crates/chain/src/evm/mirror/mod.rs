@@ -18,19 +18,19 @@ use std::time::Instant;
 use alloy::eips::BlockNumHash;
 use alloy::primitives::map::HashSet;
 use alloy::primitives::{Address, U256};
+use ditto_daemon::stage::Deadline;
 use ditto_evm::StateKey;
-use ditto_runtime::stage::Deadline;
 use parking_lot::RwLock;
+use query::Input;
+pub use query::{FULL_GAS, Query, Ran};
 use rayon::prelude::*;
+use read_sets::ReadSets;
 
 use super::load::{Layer, load};
 use super::pinned::Base;
 use super::source::{LoadError, Source};
 use super::{Evm, ROUNDS};
 use crate::endpoint::Endpoint;
-use query::Input;
-pub use query::{FULL_GAS, Query, Ran};
-use read_sets::ReadSets;
 
 /// Slots that are reloaded in each traced step although no trace names them.
 const SPOT_CHECKS: usize = 256;

@@ -2,6 +2,7 @@
 use std::sync::Arc;
 
 use alloy::primitives::U256;
+use ditto_protocol::verdict::VerdictVector;
 
 use super::*;
 use crate::batch::Batch;
@@ -11,7 +12,6 @@ use crate::evidence::record::Proof;
 use crate::testing::*;
 use crate::verify::dispute::tests::records;
 use crate::votes::{Contradiction, SignedStatement};
-use ditto_protocol::verdict::VerdictVector;
 
 fn statement(batch: &Arc<Batch>, attester: usize, verdicts: &[u8]) -> SignedStatement {
     let signature = vote(batch, attester, verdicts).signature;
@@ -129,7 +129,7 @@ fn two_proposals_for_one_slot_are_a_fault_and_two_batches_of_one_are_none() {
 
 #[test_fork::test]
 fn evidence_survives_is_listed_once_and_has_bounds() {
-    let counted = || ditto_core::telemetry::measured("ditto_aggregator_equivocations_total", &[("fault", "votes")]);
+    let counted = || ditto_telemetry::measured("ditto_aggregator_equivocations_total", &[("fault", "votes")]);
     let before = counted();
     let dir = tempfile::tempdir().unwrap();
     let config = EvidenceConfig { per_operator: 2, max_bytes: 1 << 20 };

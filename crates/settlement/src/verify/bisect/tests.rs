@@ -1,6 +1,6 @@
 #![allow(clippy::unwrap_used)]
-use super::*;
-use crate::testing::{electorate, negative, operator_set, secret, sum};
+use std::sync::{Arc, LazyLock};
+
 use alloy::primitives::keccak256;
 use ditto_protocol::bls::{Bls12381, KeySum, PublicKey, Signature};
 use ditto_protocol::quorum::QuorumRule;
@@ -8,7 +8,9 @@ use proptest::prelude::*;
 use rand::rngs::StdRng;
 use rand::seq::SliceRandom;
 use rand::{RngExt, SeedableRng};
-use std::sync::{Arc, LazyLock};
+
+use super::*;
+use crate::testing::{electorate, negative, operator_set, secret, sum};
 
 const DIGEST: [u8; 32] = [1; 32];
 

@@ -106,7 +106,7 @@ fn approving_another_ranks_version_is_no_proof() {
 
 #[test_fork::test]
 fn waiting_disputes_are_bounded() {
-    let dropped = || ditto_core::telemetry::measured("ditto_aggregator_disputes_total", &[("outcome", "dropped")]);
+    let dropped = || ditto_telemetry::measured("ditto_aggregator_disputes_total", &[("outcome", "dropped")]);
     let before = dropped();
     let electorate = Arc::new(electorate(&operator_set(&[9, 1])));
     let mut pool = VotePool::default();

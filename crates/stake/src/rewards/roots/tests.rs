@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{B256, Bytes, U256};
+use ditto_fixtures::{controller, operator_set};
 use ditto_protocol::consent::Proposal;
-use ditto_testing::{controller, operator_set};
 use proptest::collection::{btree_set, vec};
 use proptest::prelude::*;
 

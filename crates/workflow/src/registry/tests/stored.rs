@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ditto_runtime::store::{Store, StoreIdentity, Writer, WriterConfig};
+use ditto_daemon::store::{Store, StoreIdentity, Writer, WriterConfig};
 
 use super::*;
 

@@ -1,8 +1,8 @@
 //! The judge together with the feeds stage: proposals with values that this operator lacks, or that it must not use.
 
 use alloy::primitives::{Bytes, keccak256};
+use ditto_fixtures::pyth;
 use ditto_protocol::wire::{decode_batch, encode_batch};
-use ditto_testing::pyth;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::Options;
 use tokio::sync::mpsc;
@@ -29,7 +29,7 @@ impl<T: Send + 'static> Actor for Answer<T> {
     type Item = T;
     async fn handle(&mut self, item: T, _: Deadline) -> Outcome {
         self.0.try_send(self.1(item)).unwrap();
-        ditto_runtime::stage::DONE
+        ditto_daemon::stage::DONE
     }
 }
 

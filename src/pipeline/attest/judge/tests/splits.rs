@@ -4,7 +4,7 @@ use super::*;
 
 #[tokio::test]
 async fn a_needlessly_split_proposal_gets_no_vote_and_covers_nothing() {
-    let counted = || ditto_core::telemetry::measured("ditto_operator_split_abstentions_total", &[]) as u64;
+    let counted = || ditto_telemetry::measured("ditto_operator_split_abstentions_total", &[]) as u64;
     let before = counted();
     let mut bench = Bench::new().await;
     let hashes = [1, 2].map(|workflow| hash_batch(&bench.judge.domain, &[task(workflow)]));

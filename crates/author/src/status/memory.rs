@@ -1,0 +1,94 @@
+//! What a watcher keeps between two assessments of a workflow.
+
+use ditto_protocol::clock::Slot;
+
+use super::Report;
+use super::due_run::DueRun;
+use super::script::Work;
+use crate::chain::inspect::WorkflowStatus;
+use crate::dry_run::script_run::ScriptResult;
+use crate::model::state::State;
+use crate::status::losses::Losses;
+
+/// A dry run without a problem is repeated after this many seconds, unless an operation, an event or an overdue run
+/// comes first.
+const REPEAT_SECONDS: u64 = 600;
+
+/// Without a new operation, the search for expired events and due times is repeated after this many seconds.
+const LOSSES_SECONDS: u64 = 600;
+
+#[derive(Debug, Default)]
+pub(crate) struct Memory {
+    /// The situation of the last complete search for losses.
+    searched: Option<SearchKey>,
+    last_operation: Option<Slot>,
+    /// Since when every assessment has found its conditions true.
+    holds_since: Option<u64>,
+    pub(super) cached: Option<CachedRun>,
+}
+
+/// A workflow's losses are searched again when any of these changes, or it has a new operation.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct SearchKey {
+    /// The time, in units of [`LOSSES_SECONDS`]. `None` once the workflow has ended.
+    period: Option<u64>,
+    state: State,
+    /// A run also stops being overdue when it expires.
+    is_well: bool,
+}
+
+/// The last dry run, and the situation in which it was made.
+#[derive(Clone, Debug)]
+pub(super) struct CachedRun {
+    /// The time of its block.
+    pub at: u64,
+    pub overdue_since: Option<u64>,
+    /// The open due time of its events, if it has any. A new event changes it.
+    pub latest_slot: Option<Slot>,
+    pub attempted: ScriptResult,
+    pub work: Work,
+}
+
+impl Memory {
+    /// Dates a run that only conditions have made due, which otherwise needs old state. It is late if it was due by `latest`.
+    pub(super) fn observe(&mut self, status: &WorkflowStatus, due: Option<&mut DueRun<'_>>, latest: u64) {
+        let last_operation = status.last_operation();
+        if self.last_operation != last_operation {
+            *self = Self { last_operation, ..Self::default() };
+        }
+        let workflow = status.found.for_operators();
+        let has_own_time = workflow.is_scheduled() || workflow.has_events();
+        let Some(due) = due.filter(|due| !has_own_time && !due.has_begun && due.renewal.is_none()) else {
+            self.holds_since = None;
+            return;
+        };
+        due.since = *self.holds_since.get_or_insert(due.since);
+        if due.since <= latest {
+            due.is_late = Ok(true);
+        }
+    }
+
+    /// The present situation, if losses must be searched. Those of a cancelled version are reported for its successor.
+    pub(super) fn next_search(&self, report: &Report, now: u64, is_detailed: bool) -> Option<SearchKey> {
+        let state = report.status.state;
+        let period = (!state.is_over()).then_some(now / LOSSES_SECONDS);
+        let key = SearchKey { period, state, is_well: report.verdict.is_well() };
+        ((is_detailed || state != State::Cancelled) && self.searched.as_ref() != Some(&key)).then_some(key)
+    }
+
+    /// Saves the next search, unless this one was incomplete, or a run gives up its items before then.
+    pub(super) fn record_search(&mut self, key: SearchKey, losses: &Losses, now: u64) {
+        let next = key.period.map_or(u64::MAX, |_| now + LOSSES_SECONDS);
+        self.searched = (!losses.is_incomplete && !losses.has_deadline_by(next)).then_some(key);
+    }
+
+    /// The last dry run, if it is still current and has found nothing wrong.
+    pub(super) fn recent(&self, now: u64, overdue_since: Option<u64>, latest_slot: Option<Slot>) -> Option<CachedRun> {
+        let cached = self.cached.as_ref()?;
+        let is_current = now < cached.at + REPEAT_SECONDS
+            && cached.overdue_since == overdue_since
+            && cached.latest_slot == latest_slot;
+        let is_overdue = cached.work == Work::Owed && overdue_since.is_some();
+        (is_current && cached.attempted.problems.is_empty() && !is_overdue).then(|| cached.clone())
+    }
+}

@@ -1,0 +1,99 @@
+//! The four results of an assessment.
+
+use serde::Serialize;
+
+use super::failed_read::FailedRead;
+use super::finding::Finding;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(tag = "state", rename_all = "snake_case")]
+pub(crate) enum Verdict {
+    /// No run is owed, and nothing is known to prevent the next one.
+    #[default]
+    Waiting,
+    /// A run is due since this Unix time, and the chain shows nothing that prevents it.
+    Owed {
+        since: u64,
+        overdue: bool,
+    },
+    /// Operators do not execute it, or would not execute its next run.
+    Refused {
+        reason: Finding,
+    },
+    Unknown {
+        reason: Finding,
+    },
+}
+
+impl Verdict {
+    /// Whether its owner has nothing to look into. That includes a workflow that is done, and a script that the view does
+    /// not run.
+    #[must_use]
+    pub(crate) fn is_well(&self) -> bool {
+        match self {
+            Self::Waiting => true,
+            Self::Owed { overdue, .. } => !overdue,
+            Self::Refused { reason } => matches!(reason, Finding::Done { .. }),
+            Self::Unknown { reason } => matches!(reason, Finding::ScriptNotRun { .. }),
+        }
+    }
+
+    /// Whether it is unknown only because the view has no endpoint for another chain.
+    pub(crate) fn lacks_endpoint(&self) -> bool {
+        *self == Self::Unknown { reason: Finding::Unread(FailedRead::OtherChain) }
+    }
+
+    /// Whether a command exits with 0. Endpoints of other chains are optional.
+    #[must_use]
+    pub(crate) fn passes(&self) -> bool {
+        self.is_well() || self.lacks_endpoint()
+    }
+
+    /// Whether a check that the view needs has failed, or was not possible.
+    #[must_use]
+    pub(crate) fn is_unchecked(&self) -> bool {
+        matches!(self, Self::Unknown { .. }) && !self.is_well()
+    }
+
+    /// Replaces the reason's remedy by the one for a view without commands.
+    pub(crate) fn for_dapp(mut self) -> Self {
+        if let Self::Refused { reason } | Self::Unknown { reason } = &mut self {
+            *reason = Finding::Checked(reason.diagnostic().for_dapp());
+        }
+        self
+    }
+}
+
+/// How a view rates a workflow.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Health {
+    Working,
+    /// The chain shows no problem, but the view has not run its script.
+    Untried,
+    /// A check has failed, or was not possible.
+    Unknown,
+    /// It has ended, or is paused or suspended.
+    Stopped,
+    /// It should run, but does not work.
+    Failing,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_missing_endpoint_is_unknown_without_failing_a_command() {
+        let unknown = |failed: FailedRead| Verdict::Unknown { reason: Finding::Unread(failed) };
+        assert!(unknown(FailedRead::OtherChain).passes());
+        assert!(!unknown(FailedRead::OtherChain).is_well());
+        for failed in [
+            FailedRead::Triggers(None),
+            FailedRead::Events(None),
+            FailedRead::Request(None),
+            FailedRead::HeadBehind { timestamp: 0, now: 1_000 },
+        ] {
+            assert!(!unknown(failed).passes());
+        }
+    }
+}

@@ -1,0 +1,136 @@
+//! Combines a node's routine reads of a block into one `eth_call`, because providers bill each request of a batch.
+//!
+//! Routine reads are small view calls of the network's own contracts, which do not depend on their sender. Those that
+//! begin at about the same time share a request, and nothing is kept afterwards. The node runs them even where this
+//! process runs calls, because loading their state takes more requests.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use alloy::primitives::{Address, B256, Bytes, address};
+use alloy::sol_types::SolCall;
+use futures::future::join_all;
+use serde_json::value::to_raw_value;
+use serde_json::{Map, json};
+use tokio::sync::oneshot;
+
+use crate::contracts::bindings::call_each::CallEach;
+use crate::endpoint::Endpoint;
+use crate::wire::reading::{ContractCall, Reading};
+use crate::wire::request::decode;
+use crate::wire::state_calls::call_with_overrides;
+use crate::{Answer, Request, Rpc, RpcError};
+
+/// An unused address for `CallEach`.
+const CALLER: Address = address!("d177000000000000000000000000000000000006");
+/// How long a read waits for others. Far below a node's own latency.
+const PAUSE: Duration = Duration::from_millis(1);
+/// Most calls in one request, so that its gas suffices.
+const MAX_CALLS: usize = 512;
+
+/// The answers to routine reads, in their order. Each equals that to [`Request::call`].
+pub async fn routine_reads(rpc: &Arc<Rpc>, calls: Vec<ContractCall>, block: B256) -> Vec<Answer> {
+    let combines_calls = rpc.mock_transport.as_ref().is_none_or(|transport| transport.combines_calls());
+    // An endpoint with false state may be the one that would answer.
+    if calls.is_empty() || !combines_calls || rpc.endpoints().iter().any(Endpoint::has_false_state) {
+        return separately(rpc, &calls, block).await;
+    }
+    let count = calls.len();
+    let (asker, answers) = oneshot::channel();
+    if rpc.readings.add(Reading { block, calls, asker }) {
+        // Spawned, because the first caller may give up while the others still wait.
+        tokio::spawn(answer_waiting(rpc.clone()));
+    }
+    answers.await.unwrap_or_else(|_| vec![Err(rpc.shape("the read has ended")); count])
+}
+
+/// The answer to one routine read.
+///
+/// # Errors
+/// As [`Rpc::ask`].
+pub async fn routine_read(rpc: &Arc<Rpc>, call: ContractCall, block: B256) -> Answer {
+    routine_reads(rpc, vec![call], block).await.pop().unwrap_or_else(|| Err(rpc.shape("no answer")))
+}
+
+/// As [`Rpc::call`], for a routine read.
+///
+/// # Errors
+/// As [`Rpc::call`].
+pub async fn routine_call<C: SolCall>(
+    rpc: &Arc<Rpc>,
+    to: Address,
+    call: &C,
+    block: B256,
+) -> Result<C::Return, RpcError> {
+    rpc.returned::<C>(to, routine_read(rpc, (to, call.abi_encode().into()), block).await)
+}
+
+/// Like [`routine_call`], for several calls of one function.
+///
+/// # Errors
+/// As [`Rpc::call`].
+pub async fn routine_calls<C: SolCall>(
+    rpc: &Arc<Rpc>,
+    to: Address,
+    calls: &[C],
+    block: B256,
+) -> Result<Vec<C::Return>, RpcError> {
+    let calls = calls.iter().map(|call| (to, call.abi_encode().into())).collect();
+    routine_reads(rpc, calls, block).await.into_iter().map(|answer| rpc.returned::<C>(to, answer)).collect()
+}
+
+async fn answer_waiting(rpc: Arc<Rpc>) {
+    let mut by_block: BTreeMap<B256, Vec<Reading>> = BTreeMap::new();
+    for reading in rpc.readings.collect(PAUSE).await {
+        by_block.entry(reading.block).or_default().push(reading);
+    }
+    join_all(by_block.into_iter().map(|(block, readings)| answer_block(&rpc, block, readings))).await;
+}
+
+async fn answer_block(rpc: &Rpc, block: B256, mut readings: Vec<Reading>) {
+    let distinct: BTreeSet<&ContractCall> = readings.iter().flat_map(|reading| &reading.calls).collect();
+    let calls: Vec<ContractCall> = distinct.into_iter().cloned().collect();
+    let answers = tokio::select! {
+        answers = join_all(calls.chunks(MAX_CALLS).map(|calls| together(rpc, calls, block))) => answers.concat(),
+        _ = join_all(readings.iter_mut().map(|reading| reading.asker.closed())) => return,
+    };
+    let answers: BTreeMap<&ContractCall, Answer> = calls.iter().zip(answers).collect();
+    let answer = |call: &ContractCall| answers.get(call).cloned().unwrap_or_else(|| Err(rpc.shape("no answer")));
+    for reading in readings {
+        // The caller may have given up.
+        drop(reading.asker.send(reading.calls.iter().map(answer).collect()));
+    }
+}
+
+/// Sends the calls as one. An endpoint that answers, but does not run it, gets them separately.
+async fn together(rpc: &Rpc, calls: &[ContractCall], block: B256) -> Vec<Answer> {
+    let answers = rpc.ask_each(&[&request(calls, block)], false).await;
+    let answer = answers.and_then(|mut answers| answers.pop()).unwrap_or_else(|| Err(rpc.shape("no answer")));
+    let output = match decode::<Bytes>(rpc.chain(), answer) {
+        Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. })) => return vec![Err(error); calls.len()],
+        output => output.ok(),
+    };
+    match output.and_then(|output| split(&output)).filter(|answers| answers.len() == calls.len()) {
+        Some(answers) => answers,
+        None => separately(rpc, calls, block).await,
+    }
+}
+
+async fn separately(rpc: &Rpc, calls: &[ContractCall], block: B256) -> Vec<Answer> {
+    rpc.ask_all(calls.iter().map(|(to, data)| Request::call(*to, data, block)).collect()).await
+}
+
+fn request(calls: &[ContractCall], block: B256) -> Request {
+    let calls = calls.iter().map(|(target, data)| CallEach::Call { target: *target, data: data.clone() }).collect();
+    let overrides = Map::from_iter([(CALLER.to_string(), json!({ "code": CallEach::DEPLOYED_BYTECODE }))]);
+    call_with_overrides(CALLER, &CallEach::callEachCall { calls }.abi_encode(), overrides, block)
+}
+
+/// The answers in the output of `CallEach`.
+fn split(output: &[u8]) -> Option<Vec<Answer>> {
+    let answer = |CallEach::Returned { success, data }| {
+        Some(if success { Ok(to_raw_value(&data).ok()?) } else { Err(RpcError::Reverted(data)) })
+    };
+    CallEach::callEachCall::abi_decode_returns(output).ok()?.into_iter().map(answer).collect()
+}

@@ -1,6 +1,0 @@
-//! Attacks on `ditto_runtime::stage`: each test tries to break one of its guarantees.
-
-mod drain;
-mod kinds;
-mod overflow;
-mod scrape;
