@@ -266,7 +266,7 @@ impl Executions {
         let is_complete = |record: &Record| {
             record.next == next && (was_always_serial || record.is_seeded) && !(record.is_partial && needs.count)
         };
-        if let Some(record) = self.wait_for_record(key, is_complete, context).await? {
+        if let Some(record) = self.wait_for_record(key, is_complete, context).await {
             return Ok(record);
         }
         let word_start = |slot: Slot| slot - slot % WORD_SLOTS;
@@ -321,28 +321,28 @@ impl Executions {
     }
 
     /// Waits for the index to have a complete record. `None` if it finishes with the slot's pin without one, or takes too long.
-    /// Fails if the workflow is better left to a later slot.
+    /// At a rate limit, only the caller's deadline ends the wait for an index that is near the pin.
     async fn wait_for_record(
         &self,
         key: Key,
         is_complete: impl Fn(&Record) -> bool,
         context: &SlotContext,
-    ) -> Result<Option<Record>, Unknown> {
+    ) -> Option<Record> {
         let mut index = self.index.subscribe();
-        let mut complete = None;
         let includes_pin = |block| self.node.rpc().descends(block, pin(context)) == Some(true);
-        let indexed = index.wait_for(|index| {
-            complete = self.record_on_chain(index, key, context).filter(&is_complete);
-            complete.is_some() || index.finished.is_some_and(includes_pin)
-        });
+        let complete = |index: &Index| self.record_on_chain(index, key, context).filter(&is_complete);
+        let is_indexed = |index: &Index| complete(index).is_some() || index.finished.is_some_and(includes_pin);
         let usual = Duration::from_millis(self.network.slot_seconds * 10 * WAIT_PERCENT);
-        let is_late = tokio::time::timeout(usual + context.delay().waiting() / WAITING_PARTS, indexed).await.is_err();
+        let patience = usual + context.delay().waiting() / WAITING_PARTS;
+        if let Ok(indexed) = tokio::time::timeout(patience, index.wait_for(is_indexed)).await {
+            return complete(&*indexed.ok()?);
+        }
         // At a rate limit, the bitmap's requests for each workflow would delay the index further.
         let is_near = self.index.borrow().tip().is_some_and(|tip| tip.number + NEAR_BLOCKS >= context.head.number);
-        if is_late && is_near && is_throttled(self.node.rpc()) {
-            return Err(Unknown);
+        if is_near && is_throttled(self.node.rpc()) {
+            return complete(&*index.wait_for(is_indexed).await.ok()?);
         }
-        Ok(complete)
+        None
     }
 
     /// A lane's record, if the index is on the same chain as the slot's pin. It may be before or after the pin, because on

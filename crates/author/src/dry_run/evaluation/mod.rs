@@ -11,8 +11,7 @@ use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, limitsOfCall};
 use ditto_chain::{ContractsConfig, Rpc, RpcError, StateOverrides};
 use ditto_evaluator::{
-    Built, Cursor, Evaluation, Evaluator, Key, List, Owed, Pricing, Progress, Ran, Refusal, Run, Script, Simulator,
-    Skipped,
+    Built, Cursor, Evaluation, Evaluator, Key, List, Owed, Pricing, Progress, Ran, Refusal, Run, Script, Skipped,
 };
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::proposal::Pin;
