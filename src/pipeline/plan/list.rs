@@ -5,6 +5,7 @@ use std::sync::{Arc, Once};
 use std::task::Poll;
 use std::time::Duration;
 
+use ditto_chain::is_throttled;
 use ditto_workflow::registry::Workflow;
 use futures::future::{BoxFuture, OptionFuture};
 use futures::{FutureExt, Stream, StreamExt, stream};
@@ -115,14 +116,23 @@ impl Plan {
     ) -> BoxFuture<'a, ()> {
         let context = &queue.context;
         let until = if origin == Origin::Own { context.end } else { context.results_until };
-        let parts = stream::unfold((), move |()| async move {
+        let parts = stream::unfold(0, move |parts: usize| async move {
             let goes_last = |workflow: &Workflow| {
                 self.budget.goes_last(workflow.id, context) && !self.occurrences.has_begun_list(workflow, context.slot)
             };
+            // The first part has the urgent runs, so no performer can starve them.
+            if origin == Origin::Own && parts > 0 && self.is_rate_needed() {
+                return None;
+            }
             let part = until.within(queue.next_part(origin, || self.budget.control.lookahead(), goes_last)).await??;
-            if context.gate.is_void() { None } else { Some((part, ())) }
+            if context.gate.is_void() { None } else { Some((part, parts + 1)) }
         });
         parts.for_each_concurrent(None, move |part| self.check_part(part, queue, origin, on_ready)).boxed()
+    }
+
+    /// Whether proposed runs wait while the endpoint limits the rate. Further checks of the own list would then make them expire.
+    fn is_rate_needed(&self) -> bool {
+        is_throttled(self.target.rpc()) && self.queues.all_open().iter().any(|queue| queue.proposed_backlog() > 0)
     }
 
     /// Adds checks to the own lane, in the slot's order. Returns those that it postpones: their workflows were proposed in
