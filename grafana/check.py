@@ -177,6 +177,21 @@ def check_files(problems):
     check_movers(problems)
     check_separation(problems)
     check_targets(problems)
+    check_tiles(problems)
+
+
+def check_tiles(problems: list[str]) -> None:
+    """Checks that no tile keeps the values of a stopped node, or leaves that node out of readiness."""
+    for dashboard, panel in panels():
+        if panel["type"] != "stat":
+            continue
+        where = f"{dashboard}: {panel['title']}"
+        for target in panel["targets"]:
+            if target["range"] or not target.get("instant"):
+                problems.append(f"{where}: not an instant query")
+            metrics = {name for name, _ in SELECTOR.findall(target["expr"])}
+            if "ditto_ready" in metrics and "up" not in metrics:
+                problems.append(f"{where}: ignores nodes that are down")
 
 
 def check_targets(problems: list[str]) -> None:

@@ -7,7 +7,7 @@ import pathlib
 import sys
 
 from panels import (A, BOTH, NEVER, O, SELDOM, SHARE, dashboard, each, graph, lately, mean, p99, per, quantiles, rate, rates,
-                    row, stat, variable)
+                    row, stat, stopped, variable)
 
 HERE = pathlib.Path(__file__).parent / "dashboards"
 
@@ -90,9 +90,9 @@ def overview():
         stat("Gas for a task", "All gas of mined submissions, over tasks executed.",
              per(rate("ditto_aggregator_gas_used_total", A), rate("ditto_aggregator_tasks_total", executed)), "short", decimals=0),
         stat("Operators connected", "Connected to the aggregator.", f'max(ditto_p2p_peers{{{A},role="operator"}})'),
-        stat("Not ready", "Failed checks of /health/ready, over all nodes.",
-             f"count(ditto_ready{{{O},{COUNTS}}} == 0 or ditto_ready{{{A}}} == 0) or vector(0)", steps=NEVER),
-        stat("Down", "Nodes that Prometheus cannot read.", f"count(up{{{BOTH}}} == 0) or vector(0)", steps=NEVER),
+        stat("Not ready", "Failed checks of /health/ready, over all nodes. A node that is down counts as one.",
+             f"count(ditto_ready{{{O},{COUNTS}}} == 0 or ditto_ready{{{A}}} == 0 or {stopped(BOTH)}) or vector(0)", steps=NEVER),
+        stat("Down", "Nodes that Prometheus cannot read.", f"count({stopped(BOTH)}) or vector(0)", steps=NEVER),
         *strips("operators", OPERATOR, O, 3),
         *strips("aggregator", AGGREGATOR, A, 4),
     ]
@@ -104,7 +104,8 @@ def overview():
 def readiness(where):
     return [
         stat("Up for", "Time since the process started.", f"min(time() - process_start_time_seconds{{{where}}})", "s"),
-        stat("Ready", "1 when all checks of /health/ready pass.", f"min(ditto_ready{{{where},{COUNTS}}})", steps=[(None, "red"), (1, "green")]),
+        stat("Ready", "1 when all checks of /health/ready pass. 0 when one fails, or a node is down.",
+             f"min(ditto_ready{{{where},{COUNTS}}} or {stopped(where)})", steps=[(None, "red"), (1, "green")]),
         stat("Warnings", "Problems that do not stop the node, such as a filling disk or a refused reload. /health/ready has the reasons.",
              f"sum(ditto_warning{{{where}}})", steps=SELDOM),
         stat("Versions", "Number of different releases that run.", f"count(count by (version) (ditto_build_info{{{where}}}))", steps=[(None, "green"), (2, "yellow")]),
@@ -326,7 +327,8 @@ def sandbox():
         stat("From templates", "Share of runs that were forked from a process with the compiled workflow.", per(warm, forks), "percentunit"),
         stat("Reads from the cache", "Share of the runs' chain reads that needed no request to an endpoint.",
              per(rate("ditto_reads_total", f'{O},cache="hit"'), rate("ditto_reads_total", O)), "percentunit"),
-        stat("Zygotes", "Zygotes that are ready to fork, on the instance with the fewest.", f"min(ditto_sandbox_zygotes{{{O}}})", steps=[(None, "red"), (1, "green")]),
+        stat("Zygotes", "Zygotes that are ready to fork, on the instance with the fewest. 0 when an operator is down.",
+             f"min(ditto_sandbox_zygotes{{{O}}} or {stopped(O)})", steps=[(None, "red"), (1, "green")]),
         stat("Zygotes lost", "Zygotes that died, hung or did not start, in 15 minutes.", lately("ditto_sandbox_zygotes_lost_total", O), steps=SELDOM),
         row("Runs"),
         graph("Runs by outcome", "Calls and nothing_to_do are a workflow's normal outcomes.", rates("ditto_operator_simulations_total", O, "outcome"), "ops"),
@@ -365,7 +367,7 @@ def chain():
         stat("Oldest head", "Age of the latest known block, for the chain and node that are furthest behind.",
              f"max(ditto_clock_seconds{{{BOTH}}} - on (job, instance) group_right ditto_chain_head_timestamp_seconds{{{BOTH}}})",
              "s", steps=[(None, "green"), (15, "yellow"), (60, "red")]),
-        stat("Endpoints down", "Endpoints that do not answer, over all nodes.", f"count(ditto_rpc_endpoint_up{{{BOTH}}} == 0) or vector(0)", steps=NEVER),
+        stat("Endpoints down", "Endpoints that do not answer, over all running nodes.", f"sum(ditto_rpc_endpoint_up{{{BOTH}}} == bool 0)", steps=NEVER),
         stat("Failures", "JSON-RPC batches without a correct answer.", rate("ditto_rpc_failures_total", BOTH), "ops",
              steps=[(None, "green"), (0.01, "yellow"), (0.1, "red")]),
         stat("JSON-RPC, p99", "Time until a batch is answered, over all endpoints.", p99("ditto_rpc_seconds", BOTH), "s"),

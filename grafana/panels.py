@@ -17,25 +17,31 @@ NEVER = [(None, "green"), (1, "red")]
 # Events that may happen, but should be looked at.
 SELDOM = [(None, "green"), (1, "yellow")]
 
+# Without this, a stat that has no value takes the colour of its first step, which is often green.
+NO_VALUE: dict = {"type": "special", "options": {"match": "null+nan", "result": {"text": "none", "color": "transparent"}}}
+
 
 def panel(kind, title, about, targets, unit, width, height, steps=None, **more):
     """`targets` are pairs of an expression and a legend; `steps` are the colours of a stat, each with the value from which it applies."""
     defaults = {"unit": unit, "min": 0}
     if kind == "timeseries":
+        query = {"range": True}
         defaults["custom"] = {"fillOpacity": 10, "showPoints": "never"}
         options = {"legend": {"showLegend": True, "displayMode": "list", "placement": "bottom", "calcs": []},
                    "tooltip": {"mode": "multi", "sort": "desc"}}
     else:
+        # A range's last value would stay on display after its node has stopped.
+        query = {"instant": True, "range": False}
         steps = [{"value": value, "color": color} for value, color in steps or [(None, "blue")]]
-        defaults |= {"thresholds": {"mode": "absolute", "steps": steps}, "noValue": "none"}
-        options = {"reduceOptions": {"calcs": ["lastNotNull"]}, "colorMode": "background", "graphMode": "area"}
+        defaults |= {"thresholds": {"mode": "absolute", "steps": steps}, "noValue": "none", "mappings": [NO_VALUE]}
+        options = {"reduceOptions": {"calcs": ["lastNotNull"]}, "colorMode": "background", "graphMode": "none"}
     return {
         "type": kind,
         "title": title,
         "description": about,
         "datasource": PROMETHEUS,
         "targets": [
-            {"refId": chr(65 + at), "datasource": PROMETHEUS, "expr": expr, "legendFormat": legend, "range": True}
+            {"refId": chr(65 + at), "datasource": PROMETHEUS, "expr": expr, "legendFormat": legend, **query}
             for at, (expr, legend) in enumerate(targets)
         ],
         # `min=None`: the axis does not start at zero, which would flatten the curve.
@@ -90,6 +96,11 @@ def lately(metric, where, window="15m"):
 
 def each(metric, where, legend="{{instance}}"):
     return [(f"{metric}{{{where}}}", legend)]
+
+
+def stopped(where: str) -> str:
+    """A 0 for each node that Prometheus cannot read. Such a node has no other series."""
+    return f"up{{{where}}} == 0"
 
 
 def per(total, count):
