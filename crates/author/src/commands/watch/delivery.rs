@@ -64,9 +64,6 @@ pub(super) fn with_codes(messages: impl IntoIterator<Item = Message>, codes: &[C
 
 /// Prints new messages and sends them to the webhook. If the webhook fails, the next check tries again.
 pub(super) async fn deliver(webhook: Option<&Webhook>, waiting: &mut VecDeque<Notification>) {
-    while waiting.len() > WAITING {
-        waiting.pop_front();
-    }
     while let Some(Notification { message, codes }) = waiting.front() {
         let fields =
             json!({ "workflow": message.workflow, "trouble": message.trouble, "vault": message.vault, "codes": codes });
@@ -77,11 +74,15 @@ pub(super) async fn deliver(webhook: Option<&Webhook>, waiting: &mut VecDeque<No
                 "{BAD}the webhook refused the message{BAD:#}; the next check tries again: {error}: {}",
                 message.text
             );
-            return;
+            break;
         }
         let style = if message.trouble.is_some() { BAD } else { GOOD };
         println!("{style}{}{style:#}", message.text);
         waiting.pop_front();
+    }
+    let excess = waiting.len().saturating_sub(WAITING);
+    for dropped in waiting.drain(..excess) {
+        eprintln!("{BAD}dropped, because more than {WAITING} messages wait{BAD:#}: {}", dropped.message.text);
     }
 }
 
@@ -99,19 +100,20 @@ pub(super) fn write(path: &Path, state: &SavedState) -> anyhow::Result<()> {
     system::replace(path, &serde_json::to_vec(state)?).context("--state")
 }
 
-/// This test needs real time, because a webhook's timeout is fixed.
+/// These tests need real time, because a webhook's timeout is fixed.
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod real_time {
     use axum::http::StatusCode;
     use axum::{Json, Router, routing};
     use serde_json::Value;
+    use tokio::sync::mpsc::UnboundedReceiver;
 
     use super::*;
 
-    #[tokio::test]
-    async fn a_rejected_or_long_message_does_not_hold_back_later_ones() {
-        let (sender, mut accepted) = tokio::sync::mpsc::unbounded_channel();
+    /// A webhook, and the first four characters of each message that it accepts.
+    async fn start() -> (Webhook, UnboundedReceiver<String>) {
+        let (sender, accepted) = tokio::sync::mpsc::unbounded_channel();
         let answer = move |Json(body): Json<Value>| async move {
             match body["content"].as_str().unwrap() {
                 "unavailable" => StatusCode::SERVICE_UNAVAILABLE,
@@ -122,9 +124,27 @@ mod real_time {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let webhook = Webhook::new(&format!("http://{}", listener.local_addr().unwrap())).unwrap();
         tokio::spawn(async move { axum::serve(listener, Router::new().route("/", routing::post(answer))).await });
+        (webhook, accepted)
+    }
 
+    fn message(text: &str) -> Notification {
+        serde_json::from_value(json!({ "text": text })).unwrap()
+    }
+
+    #[tokio::test]
+    async fn messages_are_dropped_only_after_the_webhook_has_failed() {
+        let (webhook, accepted) = start().await;
+        let many = || (0..=WAITING).map(|number| message(&number.to_string()));
+        let mut waiting = many().chain([message("unavailable")]).chain(many()).collect();
+        deliver(Some(&webhook), &mut waiting).await;
+        assert_eq!(accepted.len(), WAITING + 1);
+        assert_eq!((waiting.len(), waiting[0].message.text.as_str()), (WAITING, "1"));
+    }
+
+    #[tokio::test]
+    async fn a_rejected_or_long_message_does_not_hold_back_later_ones() {
+        let (webhook, mut accepted) = start().await;
         let long = format!("long{}", "💥".repeat(3_000));
-        let message = |text: &str| serde_json::from_value::<Notification>(json!({ "text": text })).unwrap();
         let mut waiting = ["rejected", &long, "next", "unavailable", "last"].map(message).into();
         deliver(Some(&webhook), &mut waiting).await;
         assert_eq!(std::iter::from_fn(|| accepted.try_recv().ok()).collect::<Vec<_>>(), ["The ", "long", "next"]);
