@@ -122,11 +122,21 @@ pub fn describe(json: &str) -> Result<Described, KeystoreError> {
     }
 }
 
-/// Opens a keystore.
+/// Opens a keystore with the password as it is given, or else without outer white space, or else in NFKC.
 ///
 /// # Errors
 /// When it is not a keystore, the password is wrong, or the key does not match the file's address or public key.
 pub fn open(json: &str, password: &Password) -> Result<(KeyKind, Secret), KeystoreError> {
+    for spelling in std::iter::once(password.clone()).chain(password.variants()) {
+        match decrypt(json, &spelling) {
+            Err(KeystoreError::WrongPassword) => {}
+            result => return result,
+        }
+    }
+    Err(KeystoreError::WrongPassword)
+}
+
+fn decrypt(json: &str, password: &Password) -> Result<(KeyKind, Secret), KeystoreError> {
     let kind = read_kind(json)?;
     let secret = match kind {
         KeyKind::Ecdsa => web3::open(json, password)?,

@@ -5,6 +5,7 @@
 use std::fmt;
 use std::path::{Path, PathBuf};
 
+use icu_normalizer::ComposingNormalizerBorrowed;
 #[cfg(not(target_family = "wasm"))]
 use icu_normalizer::DecomposingNormalizerBorrowed;
 use parking_lot::Mutex;
@@ -41,6 +42,13 @@ impl Password {
 
     pub(super) fn bytes(&self) -> &[u8] {
         self.0.as_bytes()
+    }
+
+    /// The other spellings with which a keystore may have been made: without outer white space, as programs that trim
+    /// a password's file do, and in NFKC, as ethers does.
+    pub(super) fn variants(&self) -> impl Iterator<Item = Self> {
+        let composed = ComposingNormalizerBorrowed::new_nfkc().normalize(&self.0).into_owned();
+        [Self::new(self.0.trim()), Self(Zeroizing::new(composed))].into_iter().filter(|other| *other.0 != *self.0)
     }
 
     /// Normalised by EIP-2335: compatibility decomposition (NFKD), without control codes (C0, C1, delete).
@@ -132,8 +140,10 @@ impl PasswordSource {
     }
 }
 
+/// Spaces are part of a password, as in geth and EIP-2335. Line endings after it are not.
 fn read(file: &Path) -> Result<Password, PasswordError> {
-    Ok(Password(SecretSource::file(file).load_text(PASSWORD)?))
+    let (_origin, text) = SecretSource::file(file).read_untrimmed(PASSWORD)?;
+    Ok(Password::new(text.trim_end_matches(['\r', '\n'])))
 }
 
 impl SecretSource {

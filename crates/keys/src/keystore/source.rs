@@ -214,7 +214,7 @@ impl SecretSource {
         Some(if is_keystore(&text) { SecretStorage::Keystore } else { SecretStorage::Bare })
     }
 
-    /// Reads any secret text, such as a password, without surrounding white space.
+    /// Reads any secret text, such as a token, without surrounding white space.
     ///
     /// # Errors
     /// Names the field, the location and the fix.
@@ -223,6 +223,11 @@ impl SecretSource {
     }
 
     pub(crate) fn read(&self, field: &str) -> Result<(String, Zeroizing<String>), SecretError> {
+        let (origin, text) = self.read_untrimmed(field)?;
+        Ok((origin, Zeroizing::new(text.trim().to_owned())))
+    }
+
+    pub(super) fn read_untrimmed(&self, field: &str) -> Result<(String, Zeroizing<String>), SecretError> {
         let field = || field.to_owned();
         if let Some(name) = &self.env {
             typed(name);
@@ -238,7 +243,7 @@ impl SecretSource {
                 Ok(text) => Zeroizing::new(text),
                 Err(_content) => return Err(SecretError::NotText { field, place: origin }),
             };
-            return Ok((origin, trimmed(&text)));
+            return Ok((origin, text));
         }
         let pasted_key = |origin| Err(SecretError::KeyItself { field: field(), place: origin });
         if self.env.as_deref().is_some_and(is_key) {
@@ -256,7 +261,7 @@ impl SecretSource {
             (Some(path), _) => {
                 let origin = shown(path);
                 let text = self.read_file(field, path)?;
-                Ok((origin, trimmed(&text)))
+                Ok((origin, text))
             }
             (None, Some(env)) => Err(SecretError::VariableMissing { field: field(), env: env.clone() }),
             (None, None) => Err(SecretError::NoSource { field: field() }),
@@ -348,10 +353,6 @@ pub(crate) fn decode_hex_key(field: &str, origin: &str, text: &str) -> Result<Se
 /// nobody else can enter.
 fn is_credential(path: &Path) -> bool {
     std::env::var_os("CREDENTIALS_DIRECTORY").is_some_and(|dir| !dir.is_empty() && path.starts_with(dir))
-}
-
-fn trimmed(text: &Zeroizing<String>) -> Zeroizing<String> {
-    Zeroizing::new(text.trim().to_owned())
 }
 
 /// The credential that systemd passes to the service: `LoadCredential=keystore-password:…`.
@@ -467,6 +468,21 @@ mod tests {
         fs::write(&password, "\n").unwrap();
         let error = source.load("keys.consensus").unwrap_err().to_string();
         assert!(error.contains("password") && error.contains("`keys.consensus.password_file`"), "{error}");
+    }
+
+    #[test]
+    fn a_password_file_with_outer_spaces_opens_keystores_made_with_or_without_them() {
+        use crate::keystore::{Cost, Password, generate, seal};
+        let (_password_dir, password) = file(" correct horse \r\n", 0o600);
+        for kind in [KeyKind::Ecdsa, KeyKind::Bls] {
+            for sealed_with in [" correct horse ", "correct horse"] {
+                let secret = generate(kind).unwrap();
+                let json = seal(kind, &secret, &Password::new(sealed_with), Cost::Light).unwrap();
+                let (_dir, mut source) = file(&json, 0o600);
+                source.password_file.clone_from(&password.file);
+                assert_eq!(source.load("keys.signer").unwrap().expose(), secret.expose());
+            }
+        }
     }
 
     #[test]

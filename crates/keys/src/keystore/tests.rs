@@ -69,6 +69,31 @@ fn the_formats_published_vectors_open() {
 }
 
 #[test]
+fn a_key_without_its_leading_zero_opens() {
+    // geth's test vector `31_byte_key`.
+    let json = r#"{"crypto":{"cipher":"aes-128-ctr","cipherparams":{"iv":"e0c41130a323adc1446fc82f724bca2f"},
+        "ciphertext":"9517cd5bdbe69076f9bf5057248c6c050141e970efa36ce53692d5d59a3984","kdf":"scrypt","kdfparams":{"dklen":32,
+        "n":2,"r":8,"p":1,"salt":"711f816911c92d649fb4c84b047915679933555030b3552c1212609b38208c63"},
+        "mac":"d5e116151c6aa71470e67a7d42c9620c75c4d23229847dcc127794f0732b0db5"},"version":3}"#;
+    let (_, secret) = open(json, &Password::new("foo")).unwrap();
+    assert_eq!(secret.expose(), &hex!("00fa7b3db73dc7dfdf8c5fbdb796d741e4488628c41fc4febd9160a866ba0f35"));
+}
+
+#[test]
+fn a_password_opens_whether_or_not_the_keystore_s_maker_normalised_it() {
+    let password = Password::new("passwörd²");
+    // Made by ethers 6.17 with this password.
+    let ethers = r#"{"Crypto":{"cipher":"aes-128-ctr","cipherparams":{"iv":"8a15a15895e84a07564c0003132e3acc"},
+        "ciphertext":"1e3d2c07d9b4e304b202bffa35e93b8eac9998a3ca7db4c6deccc3c5b5b7bee3","kdf":"scrypt","kdfparams":{"dklen":32,
+        "n":2,"r":8,"p":1,"salt":"41f8d0841c18eb2008d7992732117f6be50a2d1353fcff3d7b43c7df5461d22d"},
+        "mac":"a74f73dbef2a440dcfb3a2eca71c7b54a8f97737af3c88efef4d87b7de879569"},"version":3}"#;
+    let own = seal(KeyKind::Ecdsa, &Secret::new(WEB3_SECRET), &password, Cost::Light).unwrap();
+    for json in [ethers, own.as_str()] {
+        assert_eq!(open(json, &password).unwrap().1.expose(), &WEB3_SECRET);
+    }
+}
+
+#[test]
 fn a_keystore_opens_only_with_its_password() {
     let password = Password::new("correct horse");
     for kind in [KeyKind::Ecdsa, KeyKind::Bls] {

@@ -5,6 +5,7 @@ use alloy::primitives::{Address, B256, keccak256};
 use alloy::signers::local::PrivateKeySigner;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
+use zeroize::Zeroizing;
 
 use super::kdf::{self, Cost};
 #[cfg(not(target_family = "wasm"))]
@@ -55,7 +56,10 @@ pub(super) fn open(json: &str, password: &Password) -> Result<Secret, KeystoreEr
         return Err(KeystoreError::WrongPassword);
     }
     let plain = kdf::cipher(&derived, &hex(&crypto.cipherparams.iv, "iv")?, &ciphertext)?;
-    let secret = Secret::new(exactly(&plain, "secret")?);
+    // Some clients omit a key's leading zero bytes.
+    let zeros = vec![0_u8; 32_usize.saturating_sub(plain.len())];
+    let padded = Zeroizing::new([zeros.as_slice(), plain.as_slice()].concat());
+    let secret = Secret::new(exactly(&padded, "secret")?);
     let found = address(&secret)?;
     match declared.as_deref().filter(|declared| !declared.is_empty()) {
         Some(declared) if parse_address(declared) != Some(found) => {
