@@ -21,6 +21,8 @@ const MAX_RESPONSE_BYTES: usize = 4 << 20;
 const PROBE_INTERVAL: Duration = Duration::from_secs(30);
 /// Pause before the next test signature after a failure.
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);
+/// Web3Signer closes a connection after 30 idle seconds, and a request that is sent at that moment fails.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(20);
 /// Neither a transaction nor an EIP-191 message, so its signature authorises nothing.
 const PROBE: &[u8] = b"DITTO-SIGNER-PROBE";
 
@@ -195,8 +197,15 @@ impl Web3Signer {
 
 fn client(config: &Config, url: &Url) -> Result<Client, Error> {
     let timeout = Duration::from_millis(config.timeout_ms);
+    let builder = || http::builder(timeout).pool_idle_timeout(IDLE_TIMEOUT);
     if config.ca_file.is_none() && config.identity_file.is_none() {
-        return http::client(url, timeout).map_err(|error| setting("url", error));
+        let client = match builder().build() {
+            // Plain HTTP works on a machine without CA certificates.
+            Err(_) if url.scheme() == "http" => builder().tls_certs_only([]).build(),
+            client => client,
+        };
+        let fix = "https needs CA certificates: install `ca-certificates`, or set `keys.web3signer.ca_file`";
+        return client.map_err(|error| setting("url", format!("{fix} ({})", http::explain(error))));
     }
     if url.scheme() != "https" {
         return Err(setting("url", "write https://, or the certificates are not used"));
@@ -206,7 +215,7 @@ fn client(config: &Config, url: &Url) -> Result<Client, Error> {
         Ok(pem) => Ok(pem.trim_prefix("\u{feff}".as_bytes()).to_vec()),
         Err(error) => Err(setting(key, format!("cannot read the file: {error}"))),
     };
-    let mut builder = http::builder(timeout);
+    let mut builder = builder();
     if let Some(path) = &config.ca_file {
         let roots = Certificate::from_pem_bundle(&read("ca_file", path)?).ok().filter(|roots| !roots.is_empty());
         builder = builder.tls_certs_only(roots.ok_or_else(|| setting("ca_file", "give certificates in PEM format"))?);

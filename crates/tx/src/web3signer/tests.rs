@@ -3,6 +3,7 @@
 use std::assert_matches;
 
 use alloy::primitives::{B256, U256, uint};
+use axum::serve::ListenerExt;
 use ditto_fixtures::web3signer::MockWeb3Signer;
 
 use super::*;
@@ -64,6 +65,24 @@ fn wrong_settings_are_refused_without_connecting() {
     ] {
         assert_matches!(Web3Signer::new(&wrong), Err(Error::Setting { key, .. }) if key == expected, "{wrong:?}");
     }
+}
+
+#[tokio::test]
+async fn a_connection_is_not_used_when_web3signer_is_about_to_close_it() {
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let url = format!("http://{}", listener.local_addr().unwrap());
+    let (sender, connections) = std::sync::mpsc::channel();
+    let listener = listener.tap_io(move |_| sender.send(()).unwrap());
+    tokio::spawn(async move { axum::serve(listener, axum::Router::new()).await });
+
+    let (_mock, config) = start();
+    let remote = Web3Signer::new(&Config { url: url.into(), ..config }).unwrap();
+    assert_matches!(remote.probe().await, Err(Error::Status(StatusCode::NOT_FOUND)));
+    tokio::time::pause();
+    tokio::time::sleep(Duration::from_secs(29)).await;
+    tokio::time::resume();
+    assert_matches!(remote.probe().await, Err(Error::Status(StatusCode::NOT_FOUND)));
+    assert_eq!(connections.try_iter().count(), 2);
 }
 
 #[tokio::test]
