@@ -22,7 +22,8 @@ pub(super) struct Gap {
 pub(super) struct KnownEvents {
     pub after: u64,
     pub to: u64,
-    /// By block and index.
+    /// By block and index. They are stored in rows of their own, except by 1.0.0-rc.2 and 1.0.0-rc.3.
+    #[serde(default, skip_serializing)]
     pub logs: Vec<Event>,
     /// In order, and without overlaps.
     pub gaps: Vec<Gap>,

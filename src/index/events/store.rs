@@ -2,36 +2,27 @@
 //!
 //! One transaction writes the tip together with all triggers that have changed, so a crash leaves an earlier, consistent
 //! state. The first advance checks that the stored blocks are still on the chain.
+//!
+//! Each waiting event has its own row, so a new event does not rewrite the others.
+
+mod migration;
+mod rows;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, B256};
-use ditto_daemon::store::{ReadTransaction, ReadableTable, TableDefinition, Writer, redb};
+use ditto_daemon::store::{ReadTransaction, ReadableTable, Store, StoreError, Writer, redb};
 use ditto_workflow::registry::triggers::EventFilter;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
-use super::known::KnownEvents;
+use self::rows::{StoredTrigger, TIPS, json};
 use super::watches::{TriggerId, Watch, Watches};
 
-/// Chain, workflow and trigger index -> [`StoredTrigger`] as JSON.
-const TRIGGERS: TableDefinition<'static, (u64, u64, u8), &[u8]> = TableDefinition::new("event_triggers");
-/// Chain -> [`StoredTip`] as JSON.
-const TIPS: TableDefinition<'static, u64, &[u8]> = TableDefinition::new("event_tips");
 /// Time between two writes. A restart reads the blocks of this time again.
 const SAVE_INTERVAL: Duration = Duration::from_secs(3);
-
-#[derive(Serialize, Deserialize)]
-struct StoredTrigger {
-    emitter: Address,
-    signature: B256,
-    topics: Vec<Vec<B256>>,
-    known: KnownEvents,
-    is_live: bool,
-}
 
 #[derive(Serialize, Deserialize)]
 struct StoredTip {
@@ -48,7 +39,7 @@ pub(super) struct EventStore {
 
 impl EventStore {
     pub(super) fn load(chain: u64, writer: Writer) -> (Self, Watches) {
-        let stored = writer.store().read(|tx| read(tx, chain)).unwrap_or_else(|error| {
+        let stored = migrate_and_read(writer.store(), chain).unwrap_or_else(|error| {
             tracing::warn!(%error, "cannot load the stored events; reading them from the chain");
             None
         });
@@ -70,15 +61,17 @@ impl EventStore {
         let Some((stored, triggers)) = self.take_changes(&mut watches.lock()) else { return };
         let tip = stored.tip;
         let written = self.writer.write(move |tx| {
-            let mut table = tx.open_table(TRIGGERS)?;
             if saved.is_none() {
-                table.retain_in(keys(chain), |_, _| false)?;
+                // If the migration failed at the start, the old rows must not remain beside a newer tip.
+                migration::run(tx)?;
+                rows::clear(tx, chain)?;
             }
             for ((workflow, index), trigger) in &triggers {
+                let key = (chain, *workflow, *index);
                 match trigger {
-                    Some(trigger) => table.insert((chain, *workflow, *index), json(trigger).as_bytes())?,
-                    None => table.remove((chain, *workflow, *index))?,
-                };
+                    Some(trigger) => rows::write(tx, key, trigger)?,
+                    None => rows::remove(tx, key)?,
+                }
             }
             tx.open_table(TIPS)?.insert(chain, json(&stored).as_bytes())?;
             Ok(())
@@ -114,12 +107,11 @@ impl EventStore {
 /// `None` stands for a dropped trigger.
 type Changes = Vec<(TriggerId, Option<StoredTrigger>)>;
 
-fn keys(chain: u64) -> std::ops::RangeInclusive<(u64, u64, u8)> {
-    (chain, 0, 0)..=(chain, u64::MAX, u8::MAX)
-}
-
-fn json(value: &impl Serialize) -> String {
-    serde_json::json!(value).to_string()
+fn migrate_and_read(store: &Store, chain: u64) -> Result<Option<Watches>, StoreError> {
+    if store.read(migration::is_needed)? {
+        store.write(migration::run)?;
+    }
+    store.read(|tx| read(tx, chain))
 }
 
 /// `None` if nothing is stored, or a record is unreadable.
@@ -129,22 +121,14 @@ fn read(tx: &ReadTransaction, chain_id: u64) -> Result<Option<Watches>, redb::Er
         table => table?.get(chain_id)?.and_then(|json| serde_json::from_slice(json.value()).ok()),
     };
     let Some(StoredTip { tip, checkpoints }) = stored else { return Ok(None) };
+    let Some(triggers) = rows::read(tx, chain_id)? else { return Ok(None) };
     let mut watches = Watches::default();
     watches.tip = Some(tip);
     watches.checkpoints = checkpoints;
     let mut ids = BTreeSet::new();
-    for entry in tx.open_table(TRIGGERS)?.range(keys(chain_id))? {
-        let (key, json) = entry?;
-        let (_, workflow, index) = key.value();
-        let Ok(StoredTrigger { emitter, signature, topics, known, is_live }) = serde_json::from_slice(json.value())
-        else {
-            return Ok(None);
-        };
-        ids.insert((workflow, index));
-        watches.insert(
-            (workflow, index),
-            Watch::new(EventFilter { chain_id, emitter, signature, topics }, known, is_live),
-        );
+    for (id, StoredTrigger { emitter, signature, topics, known, is_live }) in triggers {
+        ids.insert(id);
+        watches.insert(id, Watch::new(EventFilter { chain_id, emitter, signature, topics }, known, is_live));
     }
     // Triggers that were evicted while loading must be deleted from the store, or their records would miss later events.
     ids.retain(|id| watches.get(*id).is_none());
