@@ -37,7 +37,7 @@ impl Layers {
     /// Adds a TOML file.
     ///
     /// # Errors
-    /// When it cannot be read or is not TOML.
+    /// When it cannot be read, is too large or is not TOML.
     pub fn file(&mut self, path: &Path) -> Result<&mut Self, ConfigError> {
         let text = text::read(path);
         let text = text.map_err(|cause| ConfigError::Unreadable { path: path.to_owned(), cause })?;
@@ -52,7 +52,8 @@ impl Layers {
         let table: toml::Table = text.parse().map_err(|error| syntax_error(path, text, &error))?;
         let mut lines = BTreeMap::new();
         if let Ok(spanned) = DeTable::parse(text) {
-            key_lines("", spanned.get_ref(), text, &mut lines);
+            let line_ends: Vec<usize> = text.match_indices('\n').map(|(offset, _)| offset).collect();
+            key_lines("", spanned.get_ref(), &line_ends, &mut lines);
         }
         let path = path.to_owned();
         self.set_table("", table, &|key| Origin::File { path: path.clone(), line: lines.get(key).copied() })?;
@@ -208,8 +209,9 @@ impl Layers {
             return Ok(());
         }
         table.insert(last.to_owned(), value);
-        let below = format!("{key}.");
-        self.origins.retain(|other, _| !other.starts_with(&below));
+        // These are the keys that begin with `key.`, because `/` is the character after `.`.
+        let below = format!("{key}.")..format!("{key}/");
+        self.origins.extract_if(below, |_, _| true).for_each(drop);
         self.origins.insert(key.to_owned(), origin.clone());
         self.ambiguous.remove(key);
         Ok(())
@@ -257,15 +259,15 @@ fn position(before: &str) -> (usize, usize) {
     (line, column)
 }
 
-/// The line of each value's key.
-fn key_lines(at: &str, table: &DeTable<'_>, text: &str, lines: &mut BTreeMap<String, usize>) {
+/// The line of each value's key. `line_ends` has the offsets of the text's line breaks.
+fn key_lines(at: &str, table: &DeTable<'_>, line_ends: &[usize], lines: &mut BTreeMap<String, usize>) {
     for (name, value) in table {
         let key = if at.is_empty() { name.get_ref().to_string() } else { format!("{at}.{}", name.get_ref()) };
         match value.get_ref() {
-            DeValue::Table(table) if !table.is_empty() => key_lines(&key, table, text, lines),
+            DeValue::Table(table) if !table.is_empty() => key_lines(&key, table, line_ends, lines),
             _ => {
-                let before = text.get(..name.span().start).unwrap_or_default();
-                lines.insert(key, position(before).0);
+                let lines_before = line_ends.partition_point(|end| *end < name.span().start);
+                lines.insert(key, lines_before + 1);
             }
         }
     }

@@ -418,3 +418,30 @@ fn no_value_is_a_private_key_or_a_seed_phrase() {
         assert!(!error.contains(typed) && !ditto_host::exposed::without_keys(typed).contains(&typed[2..20]), "{error}");
     }
 }
+
+#[test]
+fn each_of_many_keys_has_its_line() {
+    let keys: Vec<String> = (0..50_000).map(|number| format!("key{number} = 1")).collect();
+    let path = Path::new("many.toml");
+    let mut layers = Layers::new();
+    layers.text(path, &format!("[args]\n{}", keys.join("\n"))).unwrap();
+    for (key, line) in [("args.key0", 2), ("args.key49999", 50_001)] {
+        assert_eq!(layers.origins[key], Origin::File { path: path.to_owned(), line: Some(line) });
+    }
+}
+
+#[test]
+fn a_value_replaces_only_the_origins_below_its_key() {
+    let mut layers = Layers::new();
+    layers.text(Path::new("file.toml"), "a.b = 1\na.c.d = 2\na-b = 3\nab = 4").unwrap();
+    layers.overrides(&[("a".to_owned(), "5".to_owned())]).unwrap();
+    assert_eq!(layers.origins.keys().collect::<Vec<_>>(), ["a", "a-b", "ab"]);
+}
+
+#[test]
+fn an_endless_file_is_refused() {
+    let Err(ConfigError::Unreadable { cause, .. }) = Layers::new().file(Path::new("/dev/zero")).map(drop) else {
+        panic!("it was read");
+    };
+    assert_eq!(cause.kind(), std::io::ErrorKind::FileTooLarge);
+}

@@ -14,6 +14,7 @@ pub mod hardening;
 mod host;
 #[cfg(not(target_family = "wasm"))]
 pub mod journald;
+mod limited;
 #[cfg(not(target_family = "wasm"))]
 mod native;
 #[cfg(not(target_family = "wasm"))]
@@ -30,6 +31,7 @@ pub use entry::Entry;
 pub use host::{finish_task, host, host_task};
 #[cfg(not(target_family = "wasm"))]
 pub use journald::with_priority;
+pub use limited::{MAX_FILE_BYTES, read_limited, read_limited_from};
 #[cfg(not(target_family = "wasm"))]
 use native as target;
 pub use target::*;

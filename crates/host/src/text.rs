@@ -5,25 +5,25 @@ use std::path::Path;
 
 use encoding_rs::UTF_8;
 
+use crate::limited::{MAX_FILE_BYTES, read_limited, read_limited_from};
+
 /// What [`lossy`] puts in place of bytes that are not text.
 pub const UNDECODED: char = char::REPLACEMENT_CHARACTER;
 
 /// Reads a file as text.
 ///
 /// # Errors
-/// When it cannot be read or is not text.
+/// When it cannot be read, is larger than [`MAX_FILE_BYTES`], or is not text.
 pub fn read(path: &Path) -> Result<String> {
-    of(&std::fs::read(path)?)
+    of(&read_limited(path, MAX_FILE_BYTES)?)
 }
 
 /// Reads the rest of a reader as text.
 ///
 /// # Errors
 /// As [`read`].
-pub fn read_from(mut from: impl Read) -> Result<String> {
-    let mut bytes = Vec::new();
-    from.read_to_end(&mut bytes)?;
-    of(&bytes)
+pub fn read_from(from: impl Read) -> Result<String> {
+    of(&read_limited_from(from, MAX_FILE_BYTES)?)
 }
 
 /// Decodes bytes as text, without the byte order mark.

@@ -45,7 +45,7 @@ impl Batch<'_> {
     /// When the path has another file, or cannot be written.
     pub fn write(&self, path: &Path) -> io::Result<()> {
         if system::has_content(path) {
-            let existing = serde_json::from_slice::<Value>(&system::read(path)?);
+            let existing = serde_json::from_slice::<Value>(&system::read_limited(path, system::MAX_FILE_BYTES)?);
             if !existing.is_ok_and(|existing| existing["transactions"].is_array()) {
                 let cause = "the file exists, and is not a Transaction Builder batch; choose another name";
                 return Err(io::Error::new(io::ErrorKind::AlreadyExists, cause));

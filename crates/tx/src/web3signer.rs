@@ -211,7 +211,7 @@ fn client(config: &Config, url: &Url) -> Result<Client, Error> {
         return Err(setting("url", "write https://, or the certificates are not used"));
     }
     // The path is not shown: it may be the content, pasted in its place.
-    let read = |key, path: &Path| match std::fs::read(path) {
+    let read = |key, path: &Path| match ditto_host::read_limited(path, ditto_host::MAX_FILE_BYTES) {
         Ok(pem) => Ok(pem.trim_prefix("\u{feff}".as_bytes()).to_vec()),
         Err(error) => Err(setting(key, format!("cannot read the file: {error}"))),
     };

@@ -134,7 +134,8 @@ async fn write_unsigned(
 
 pub(crate) fn has_transactions(path: &Path) -> bool {
     let read = |bytes: Vec<u8>| serde_json::from_slice::<Value>(&bytes).ok();
-    system::read(path).ok().and_then(read).is_some_and(|content| content["transactions"].is_array())
+    let bytes = system::read_limited(path, system::MAX_FILE_BYTES);
+    bytes.ok().and_then(read).is_some_and(|content| content["transactions"].is_array())
 }
 
 impl SigningFlags {

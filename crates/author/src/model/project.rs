@@ -18,9 +18,6 @@ use crate::system::{self, PROGRAM};
 
 /// File name of the manifest in a workflow's directory.
 pub(crate) const MANIFEST: &str = "workflow.toml";
-/// Maximum number of bytes that are read: more than any code that can be published, but little enough in case the path
-/// is wrong.
-const MAX_READ: u64 = 4 << 20;
 
 /// A workflow on its author's disk.
 #[derive(Clone, Debug)]
@@ -94,12 +91,18 @@ impl Project {
             });
         }
         let code_path = dir.join(manifest.code());
-        let bytes = read(&code_path)?;
+        let bytes = read(&code_path, MAX_SOURCE)?;
         let written = decode(&code_path, &bytes)?;
         let (Bundle { code, pieces }, unjoined) = match bundle_script(&code_path, &written) {
             Ok(bundle) => (bundle, None),
             Err(error) => (Bundle { code: plain(&written), pieces: Vec::new() }, Some(format!("{error:#}"))),
         };
+        ensure!(
+            code.len() as u64 <= MAX_SOURCE,
+            "{} has {} bytes with its imports, and the registry takes {MAX_CODE}; import fewer names",
+            code_path.display(),
+            code.len()
+        );
         // Only a file in UTF-8 can have been published as it is.
         let as_written = String::from_utf8(bytes).ok().filter(|file| pieces.is_empty() && *file != code);
         Ok(Self { dir, manifest_path, manifest, code_path, code, as_written, pieces, unjoined, declared })
@@ -197,7 +200,7 @@ fn bundle_script(path: &Path, written: &str) -> anyhow::Result<Bundle> {
 /// The source that a workflow with this script publishes.
 pub(crate) fn source_of(path: &Path) -> anyhow::Result<Bundle> {
     ensure!(system::is_file(path), "there is no file {}", path.display());
-    let bundle = bundle_script(path, &read_text(path)?)?;
+    let bundle = bundle_script(path, &decode(path, &read(path, MAX_SOURCE)?)?)?;
     check_nesting(path, &bundle.code)?;
     Ok(bundle)
 }
@@ -252,26 +255,22 @@ fn with_advice(error: &ConfigError) -> String {
 }
 
 fn read_text(path: &Path) -> anyhow::Result<String> {
-    decode(path, &read(path)?)
+    decode(path, &read(path, system::MAX_FILE_BYTES)?)
 }
 
 fn decode(path: &Path, bytes: &[u8]) -> anyhow::Result<String> {
     text::of(bytes).with_context(|| format!("cannot read {}", path.display()))
 }
 
-fn read(path: &Path) -> anyhow::Result<Vec<u8>> {
-    let size = system::entry(path)
-        .with_context(|| format!("cannot read {} (`code` in {MANIFEST} names it)", path.display()))?
-        .bytes
-        .unwrap_or_default();
-    if size > MAX_READ {
-        bail!("{} has {size} bytes; the registry takes {MAX_CODE}", path.display());
-    }
-    system::read(path).with_context(|| format!("cannot read {}", path.display()))
+fn read(path: &Path, limit: u64) -> anyhow::Result<Vec<u8>> {
+    system::entry(path).with_context(|| format!("cannot read {} (`code` in {MANIFEST} names it)", path.display()))?;
+    system::read_limited(path, limit).with_context(|| format!("cannot read {}", path.display()))
 }
 
 /// The registry's limit on code, in bytes.
 pub(crate) const MAX_CODE: usize = 128 * 1024;
+/// The largest script that is compiled. It exceeds [`MAX_CODE`], because compiling removes comments and types.
+const MAX_SOURCE: u64 = 512 * 1024;
 /// The code that one transaction can store within its gas cap (EIP-7825).
 pub(crate) const MAX_UPLOAD: usize = 70 * 1024;
 
@@ -316,6 +315,24 @@ mod tests {
         assert!(project.excerpt(at("const a"), None).contains("lib.ts:2"), "{}", project.excerpt(at("const a"), None));
         let shown = project.excerpt(at("export default"), None);
         assert!(shown.contains("workflow.ts:3") && !shown.contains("const a"), "{shown}");
+    }
+
+    #[test]
+    fn oversized_manifests_and_scripts_are_refused() {
+        let directory = tempfile::tempdir().unwrap();
+        let refusal_with = |name: &str, content: &str| {
+            std::fs::write(directory.path().join(name), content).unwrap();
+            format!("{:#}", Project::open(directory.path(), &[]).unwrap_err())
+        };
+        let manifest = refusal_with(MANIFEST, &"\n".repeat(5 << 20));
+        assert!(manifest.contains("larger than the limit of 4 MiB"), "{manifest}");
+        std::fs::write(directory.path().join(MANIFEST), GOOD).unwrap();
+        let script = refusal_with("workflow.ts", &"\n".repeat(600_000));
+        assert!(script.contains("larger than the limit of 512 KiB"), "{script}");
+        std::fs::write(directory.path().join("large.ts"), format!("export const a = '{}';", "a".repeat(600_000)))
+            .unwrap();
+        let joined = refusal_with("workflow.ts", "import { a } from './large.ts';\nexport default { run: () => a };");
+        assert!(joined.contains("bytes with its imports"), "{joined}");
     }
 
     #[test]

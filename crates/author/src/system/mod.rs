@@ -51,7 +51,7 @@ pub(crate) fn is_empty_dir(path: &std::path::Path) -> bool {
 }
 
 pub(crate) fn read_text(path: &std::path::Path) -> std::io::Result<String> {
-    ditto_host::text::of(&read(path)?)
+    ditto_host::text::read(path)
 }
 
 /// Configuration layers with this file as the first one.

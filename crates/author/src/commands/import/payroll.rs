@@ -105,7 +105,8 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
     ];
     scaffold::make_manifest(&directory, &network, destination.account, TABLE, &values)?;
     // The copy must be writable even if the original is not.
-    let content = system::read(&flags.file).with_context(|| format!("cannot read {}", flags.file.display()))?;
+    let content = system::read_limited(&flags.file, system::MAX_FILE_BYTES)
+        .with_context(|| format!("cannot read {}", flags.file.display()))?;
     system::write(&copy, content).with_context(|| format!("cannot write {}", copy.display()))?;
     keep_if_valid(&directory)?;
     let fields = json!({

@@ -86,8 +86,11 @@ pub(super) async fn deliver(webhook: Option<&Webhook>, waiting: &mut VecDeque<No
     }
 }
 
+/// The state grows with the number of watched workflows.
+const MAX_STATE_BYTES: u64 = 64 << 20;
+
 pub(super) fn read(path: &Path) -> anyhow::Result<SavedState> {
-    match system::read(path) {
+    match system::read_limited(path, MAX_STATE_BYTES) {
         Ok(bytes) => serde_json::from_slice(&bytes)
             .with_context(|| format!("--state: {} is not a file of this command", path.display())),
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(SavedState::default()),

@@ -61,8 +61,10 @@ pub(super) fn resembles_address(cell: &str) -> bool {
 pub(super) fn read(path: &Path) -> Result<Vec<u8>, Cause> {
     match system::entry(path).map_err(Cause::Unreadable)?.bytes {
         None => Err(Cause::NotAFile),
-        Some(bytes) if bytes > MAX_BYTES => Err(Cause::TooLarge),
-        Some(_) => system::read(path).map_err(Cause::Unreadable),
+        Some(_) => system::read_limited(path, MAX_BYTES).map_err(|error| match error.kind() {
+            std::io::ErrorKind::FileTooLarge => Cause::TooLarge,
+            _ => Cause::Unreadable(error),
+        }),
     }
 }
 
