@@ -1,15 +1,16 @@
 //! `ditto-operator journal …`: creates, checks and moves the signing journal. The operator must not be running.
 
-use std::io::Write;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use anyhow::Context;
 use clap::Subcommand;
 use ditto_daemon::store::StoreIdentity;
+use ditto_daemon::{owner, write_atomically_with};
 use ditto_host::exposed::shown;
-use ditto_host::text;
-use ditto_keys::keystore::write_new_when;
+use ditto_host::{read_limited, read_limited_from, text};
+use ditto_keys::keystore::FileError;
 use ditto_protocol::clock::{Clock, Slot, SystemClock};
 
 use super::leaving::other_chains;
@@ -17,6 +18,9 @@ use crate::config::{OperatorConfig, make_state_dir};
 use crate::keyring::Keys;
 use crate::slashing_protection::Journal;
 use crate::slashing_protection::interchange::{self, Elsewhere, Exporting};
+
+/// The largest export that is imported. It has room for 2,000 verdicts in each slot that a journal remembers.
+const MAX_IMPORT_BYTES: u64 = 4 << 30;
 
 /// Commands for the journal.
 #[derive(Clone, Debug, Subcommand)]
@@ -75,14 +79,9 @@ pub(super) fn current_slot(config: &OperatorConfig) -> Slot {
 /// Writes the journal to a file or standard output. The journal retires only after the export is on disk, or can be
 /// exported again, so it is never lost in between.
 fn export(exporting: &Exporting, to: Option<&Path>, retire: bool) -> anyhow::Result<()> {
-    let content = &exporting.content;
-    let text = serde_json::to_string_pretty(content).context("cannot serialise the journal as JSON")? + "\n";
     if let Some(to) = to {
-        // With `retire`, the file gets its final name only after the journal has stopped signing.
-        write_new_when(to, text.as_bytes(), || {
-            if retire { exporting.retire().map_err(std::io::Error::other) } else { Ok(()) }
-        })?;
-        println!("{} verdicts and {} proposals", content.verdicts.len(), content.proposals.len());
+        export_to_file(exporting, to, retire)?;
+        println!("{} verdicts and {} proposals", exporting.verdicts, exporting.proposals);
         if !retire {
             println!("This journal goes on signing. If the key moves to another server, export it with --retire");
         }
@@ -93,13 +92,42 @@ fn export(exporting: &Exporting, to: Option<&Path>, retire: bool) -> anyhow::Res
         exporting.retire()?;
     }
     let mut out = std::io::stdout().lock();
-    out.write_all(text.as_bytes()).and_then(|()| out.flush()).and_then(|()| sync_stdout(&out)).with_context(|| {
+    exporting.write(&mut out).and_then(|()| sync_stdout(&out)).with_context(|| {
         let again = "The journal is retired and has lost nothing: run `journal export` again";
-        format!(
-            "the export is incomplete, because standard output failed. {}",
-            if retire { again } else { "Run it again" }
-        )
+        format!("the export to standard output is incomplete. {}", if retire { again } else { "Run it again" })
     })
+}
+
+/// Writes a new, private file. With `retire`, it gets its final name only after the journal has stopped signing.
+fn export_to_file(exporting: &Exporting, to: &Path, retire: bool) -> Result<(), FileError> {
+    if to.exists() {
+        return Err(FileError::Exists(to.to_owned()));
+    }
+    let directory = owner::directory_of(to);
+    let name = to.file_name().unwrap_or_default().to_string_lossy();
+    let draft = directory.join(format!(".{name}.{}.new", std::process::id()));
+    let install = |draft: &Path| {
+        if retire {
+            exporting.retire().map_err(std::io::Error::other)?;
+        }
+        std::fs::hard_link(draft, to)
+    };
+    let written = owner::create_dir_all(directory, 0o700)
+        .and_then(|()| write_atomically_with(&draft, 0o600, |file| exporting.write(file), install));
+    written.map_err(|cause| match cause.kind() {
+        ErrorKind::AlreadyExists => FileError::Exists(to.to_owned()),
+        _ => FileError::Write { path: to.to_owned(), cause },
+    })
+}
+
+/// Reads an export from a file, or from standard input for `-`.
+fn read_export(from: &Path) -> std::io::Result<String> {
+    let bytes = if from.as_os_str() == "-" {
+        read_limited_from(std::io::stdin(), MAX_IMPORT_BYTES)?
+    } else {
+        read_limited(from, MAX_IMPORT_BYTES)?
+    };
+    text::of(&bytes)
 }
 
 /// Syncs standard output if it is a file. Other outputs, such as pipes, cannot be synced.
@@ -146,8 +174,7 @@ pub fn act(config: &OperatorConfig, what: &JournalCommand) -> anyhow::Result<()>
             }
         }
         JournalCommand::Import { from, signs_nowhere_else } => {
-            let text = if from.as_os_str() == "-" { text::read_from(std::io::stdin()) } else { text::read(from) };
-            let text = text.with_context(|| format!("cannot read {}", shown(from)))?;
+            let text = read_export(from).with_context(|| format!("cannot read {}", shown(from)))?;
             let elsewhere = if *signs_nowhere_else { Elsewhere::Nobody } else { Elsewhere::Possible };
             let read = interchange::parse(&text)?;
             make_state_dir(config)?;

@@ -9,14 +9,19 @@
 //! each proposal, and each occurrence's approved and rejected operations, for at least 8,192 slots. If two journals
 //! approved different operations for an occurrence, nothing more is signed for it.
 
+use std::cell::RefCell;
+use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use alloy::primitives::B256;
-use ditto_daemon::store::{ReadableTable, Store, StoreError, StoreIdentity, redb};
+use ditto_daemon::store::{
+    ReadTransaction, ReadableTable, ReadableTableMetadata, Store, StoreError, StoreIdentity, TableDefinition, redb,
+};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
-use serde::{Deserialize, Serialize};
+use serde::ser::SerializeSeq;
+use serde::{Deserialize, Serialize, Serializer};
 
 use super::journal::{
     FLOOR, HIGH, Journal, JournalError, MARKS, PROPOSALS, RETIRED, SINCE, VERDICTS, create_retired_note, is_retired,
@@ -30,7 +35,7 @@ const VERSION: u32 = 1;
 /// An exported journal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Interchange {
+pub struct Interchange<P = Vec<SignedProposal>, V = Vec<SignedVerdicts>> {
     /// Its owner and format.
     pub metadata: Metadata,
     /// The first remembered slot; nothing is signed for earlier ones.
@@ -40,9 +45,9 @@ pub struct Interchange {
     #[serde(with = "decimal")]
     pub high: Slot,
     /// One per slot with a signed proposal.
-    pub proposals: Vec<SignedProposal>,
+    pub proposals: P,
     /// One per attempted occurrence.
-    pub verdicts: Vec<SignedVerdicts>,
+    pub verdicts: V,
 }
 
 /// The owner and format of a journal.
@@ -152,19 +157,34 @@ pub struct Imported {
 /// A journal during its export. While it is open, the operator cannot sign.
 pub struct Exporting {
     store: Store,
-    /// Everything that the journal remembers.
-    pub content: Interchange,
+    /// The number of signed proposals.
+    pub proposals: u64,
+    /// The number of occurrences with verdicts.
+    pub verdicts: u64,
 }
 
 impl Exporting {
-    /// Opens and reads the journal.
+    /// Opens the journal.
     ///
     /// # Errors
     /// When the journal is missing or not trusted, or the operator is running.
     pub fn open(state_dir: &Path, identity: &StoreIdentity) -> Result<Self, InterchangeError> {
         let store = Journal::open_store(state_dir, identity)?;
-        let content = read(&store, identity)?;
-        Ok(Self { store, content })
+        let proposals = store.read(|tx| count(tx, PROPOSALS))?;
+        let verdicts = store.read(|tx| count(tx, VERDICTS))?;
+        Ok(Self { store, proposals, verdicts })
+    }
+
+    /// Writes everything that the journal remembers as JSON, one row at a time.
+    ///
+    /// # Errors
+    /// When the journal cannot be read, or `out` fails.
+    pub fn write(&self, out: impl Write) -> io::Result<()> {
+        let mut out = BufWriter::new(out);
+        let written = self.store.read(|tx| write_json(tx, self.store.identity(), &mut out));
+        written.map_err(io::Error::other)??;
+        out.write_all(b"\n")?;
+        out.flush()
     }
 
     /// Retires the journal: it signs nothing from now on.
@@ -178,28 +198,62 @@ impl Exporting {
     }
 }
 
-fn read(store: &Store, identity: &StoreIdentity) -> Result<Interchange, StoreError> {
-    let mark = |name| store.get(MARKS, name, |mark| mark).map(Option::unwrap_or_default);
-    let is_missing = |error: &redb::TableError| matches!(error, redb::TableError::TableDoesNotExist(_));
-    let proposals = store.read(|tx| match tx.open_table(PROPOSALS) {
-        Ok(table) => table
-            .iter()?
-            .map(|row| row.map(|(slot, digest)| SignedProposal { slot: slot.value(), digest: digest.value().into() }))
-            .map(|row| row.map_err(Into::into))
-            .collect::<Result<Vec<_>, redb::Error>>(),
-        Err(error) if is_missing(&error) => Ok(Vec::new()),
+/// Serialises rows as a list, while they are read.
+struct Rows<I>(RefCell<I>);
+
+impl<T: Serialize, I: Iterator<Item = Result<T, redb::StorageError>>> Serialize for Rows<I> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut rows = self.0.borrow_mut();
+        let mut list = serializer.serialize_seq(None)?;
+        for row in rows.by_ref() {
+            let row = row.map_err(<S::Error as serde::ser::Error>::custom)?;
+            list.serialize_element(&row)?;
+        }
+        list.end()
+    }
+}
+
+/// `None` if the table was never written.
+fn open_table<K: redb::Key + 'static, V: redb::Value + 'static>(
+    tx: &ReadTransaction,
+    table: TableDefinition<'_, K, V>,
+) -> Result<Option<redb::ReadOnlyTable<K, V>>, redb::Error> {
+    match tx.open_table(table) {
+        Ok(table) => Ok(Some(table)),
+        Err(redb::TableError::TableDoesNotExist(_)) => Ok(None),
         Err(error) => Err(error.into()),
-    })?;
-    let verdicts = store.read(|tx| match tx.open_table(VERDICTS) {
-        Ok(table) => table
-            .iter()?
-            .map(|row| row.map(|(key, record)| signed_verdicts(key.value(), &Record::read(record.value()))))
-            .map(|row| row.map_err(Into::into))
-            .collect::<Result<Vec<_>, redb::Error>>(),
-        Err(error) if is_missing(&error) => Ok(Vec::new()),
-        Err(error) => Err(error.into()),
-    })?;
-    Ok(Interchange {
+    }
+}
+
+fn count<K: redb::Key + 'static, V: redb::Value + 'static>(
+    tx: &ReadTransaction,
+    table: TableDefinition<'_, K, V>,
+) -> Result<u64, redb::Error> {
+    let Some(table) = open_table(tx, table)? else { return Ok(0) };
+    Ok(table.len()?)
+}
+
+fn mark(tx: &ReadTransaction, name: &str) -> Result<Slot, redb::Error> {
+    let Some(marks) = open_table(tx, MARKS)? else { return Ok(0) };
+    let found = marks.get(name)?;
+    Ok(found.map_or(0, |mark| mark.value()))
+}
+
+/// The inner result is that of writing.
+fn write_json(
+    tx: &ReadTransaction,
+    identity: &StoreIdentity,
+    out: impl Write,
+) -> Result<serde_json::Result<()>, redb::Error> {
+    let proposal_table = open_table(tx, PROPOSALS)?;
+    let proposals = proposal_table.as_ref().map(ReadableTable::iter).transpose()?.into_iter().flatten();
+    let proposals = proposals
+        .map(|row| row.map(|(slot, digest)| SignedProposal { slot: slot.value(), digest: digest.value().into() }));
+    let verdict_table = open_table(tx, VERDICTS)?;
+    let verdicts = verdict_table.as_ref().map(ReadableTable::iter).transpose()?.into_iter().flatten();
+    let verdicts =
+        verdicts.map(|row| row.map(|(key, record)| signed_verdicts(key.value(), &Record::read(record.value()))));
+    let content = Interchange {
         metadata: Metadata {
             format: KIND.to_owned(),
             version: VERSION,
@@ -207,11 +261,12 @@ fn read(store: &Store, identity: &StoreIdentity) -> Result<Interchange, StoreErr
             consensus_key: identity.key.clone(),
         },
         // Slots before the last pause must stay closed in the importing journal too.
-        floor: mark(FLOOR)?.max(mark(SINCE)?),
-        high: mark(HIGH)?,
-        proposals,
-        verdicts,
-    })
+        floor: mark(tx, FLOOR)?.max(mark(tx, SINCE)?),
+        high: mark(tx, HIGH)?,
+        proposals: Rows(RefCell::new(proposals)),
+        verdicts: Rows(RefCell::new(verdicts)),
+    };
+    Ok(serde_json::to_writer_pretty(out, &content))
 }
 
 /// Reads an exported journal.

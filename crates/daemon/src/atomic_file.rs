@@ -18,18 +18,31 @@ pub fn write_atomically(
     content: &[u8],
     install: impl FnOnce(&Path) -> io::Result<()>,
 ) -> io::Result<()> {
+    write_atomically_with(draft, mode, |file| file.write_all(content), install)
+}
+
+/// Like [`write_atomically`], for content that `write` produces piece by piece.
+///
+/// # Errors
+/// When the draft cannot be written, or `write` or `install` fails.
+pub fn write_atomically_with(
+    draft: &Path,
+    mode: u32,
+    write: impl FnOnce(&mut File) -> io::Result<()>,
+    install: impl FnOnce(&Path) -> io::Result<()>,
+) -> io::Result<()> {
     // A crashed process may have left it.
     fs::remove_file(draft).ok();
-    let installed = write_draft(draft, mode, content).and_then(|()| install(draft));
+    let installed = write_draft(draft, mode, write).and_then(|()| install(draft));
     // After linking or a failure the draft is useless, and after renaming it is gone.
     fs::remove_file(draft).ok();
     installed?;
     File::open(owner::directory_of(draft))?.sync_all()
 }
 
-fn write_draft(draft: &Path, mode: u32, content: &[u8]) -> io::Result<()> {
+fn write_draft(draft: &Path, mode: u32, write: impl FnOnce(&mut File) -> io::Result<()>) -> io::Result<()> {
     let mut file = owner::create(OpenOptions::new().write(true).mode(mode), draft)?;
-    file.write_all(content)?;
+    write(&mut file)?;
     file.sync_all()
 }
 

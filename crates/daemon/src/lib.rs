@@ -21,6 +21,6 @@ pub mod stage;
 pub mod store;
 pub mod threads;
 
-pub use atomic_file::write_atomically;
+pub use atomic_file::{write_atomically, write_atomically_with};
 pub use condition::{Condition, Wait};
 pub use ditto_host::state_home;

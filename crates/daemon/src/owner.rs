@@ -90,7 +90,9 @@ pub fn chown(directory: &Path) -> String {
     format!("`chown -R --reference={directory} {directory}`")
 }
 
-pub(crate) fn directory_of(path: &Path) -> &Path {
+/// The directory that contains a file.
+#[must_use]
+pub fn directory_of(path: &Path) -> &Path {
     path.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 

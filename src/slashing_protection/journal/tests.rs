@@ -397,7 +397,14 @@ fn export(from: &Path, retire: bool) -> Interchange {
     if retire {
         exporting.retire().unwrap();
     }
-    exporting.content
+    let mut written = Vec::new();
+    exporting.write(&mut written).unwrap();
+    let text = String::from_utf8(written).unwrap();
+    let content = interchange::parse(&text).unwrap();
+    assert_eq!(text, serde_json::to_string_pretty(&content).unwrap() + "\n", "streaming does not change the layout");
+    assert_eq!(exporting.proposals, content.proposals.len() as u64);
+    assert_eq!(exporting.verdicts, content.verdicts.len() as u64);
+    content
 }
 
 #[test]
