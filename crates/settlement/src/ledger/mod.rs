@@ -7,8 +7,10 @@
 //! start loads only open batches.
 //!
 //! Writes are synced before they return (group commit in [`ditto_daemon::store`]). Each change of state is decided
-//! inside the write transaction, by the state on disk, so two concurrent changes cannot both end a task.
+//! inside the write transaction, by the state on disk, so two concurrent changes cannot both end a task. Only an
+//! endpoint's acceptance of a stored transaction is not written.
 
+mod accepted;
 mod certificate;
 mod foreign;
 mod forget;
@@ -95,6 +97,8 @@ pub struct Ledger {
     domain: SigningDomain,
     config: LedgerConfig,
     index: Arc<Mutex<Index>>,
+    /// The parts whose submission is stored as prepared, and has been sent since.
+    accepted: Arc<Mutex<BTreeSet<PartId>>>,
     written_off: Arc<[TaskTransition]>,
 }
 
@@ -131,7 +135,7 @@ impl Ledger {
         let writer = Writer::start("ledger", store, &config.writer)?;
         let index = Arc::default();
         let written_off = written_off.into();
-        let ledger = Self { writer, domain, config: *config, index, written_off };
+        let ledger = Self { writer, domain, config: *config, index, accepted: Arc::default(), written_off };
         for unfinished in ledger.unfinished()? {
             let id = unfinished.id();
             let end = unfinished.batch.valid_until();
@@ -217,6 +221,11 @@ impl Ledger {
         if self.writer.store().get(BATCHES, batch_key(id).as_slice(), |_| ())?.is_none() {
             return Ok(());
         }
+        if self.is_stored_as_prepared(id, submission)? {
+            self.accepted.lock().insert(id);
+            return Ok(());
+        }
+        self.accepted.lock().remove(&id);
         let submission = submission.clone();
         let change = move |tx: &WriteTransaction| {
             let Some(mut record) = batch_record(tx, id)? else { return Ok(()) };
@@ -289,6 +298,8 @@ impl Ledger {
         for (task, _) in &ended {
             index.remove(PartId { batch: task.batch, part: task.part }, task.place);
         }
+        drop(index);
+        self.prune_accepted();
         Ok(ended.into_iter().map(|(_, moved)| moved).collect())
     }
 
@@ -392,7 +403,7 @@ impl Ledger {
             part: id.part,
             certified: certified.map(Arc::new),
             powerless: record.powerless,
-            submission: record.submission,
+            submission: record.submission.map(|stored| self.with_acceptance(id, stored)),
             since_block: record.since_block,
             notes: record.notes,
         })

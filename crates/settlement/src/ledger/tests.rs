@@ -8,7 +8,7 @@ use crate::testing::*;
 use alloy::primitives::B256;
 use ditto_protocol::bls::Purpose;
 use ditto_protocol::verdict::VerdictVector;
-use ditto_tx::Signed;
+use ditto_tx::{Signed, Stage};
 
 fn open(dir: &Path) -> Ledger {
     open_with(dir, LedgerConfig::default())
@@ -380,4 +380,33 @@ async fn a_split_batch_has_a_certificate_per_part_and_each_task_ends_once() {
     let rejected = TaskState::Rejected { reason: "policy".into() };
     assert_eq!(labels(&ledger.end(&batch, vec![(1, rejected)], 9).await.unwrap()), ["rejected"]);
     assert_eq!((ledger.open_batches(), ledger.unfinished().unwrap().len()), (0, 0));
+}
+
+#[tokio::test]
+async fn an_acceptance_is_not_written_but_every_signed_transaction_is() {
+    let dir = tempfile::tempdir().unwrap();
+    let batch = batch(0, 1);
+    let id = PartId::from(batch.id);
+    let current = |ledger: &Ledger| ledger.batch(id).unwrap().unwrap().submission.unwrap();
+    let file = || std::fs::read(path(dir.path())).unwrap();
+    let first = Signed { hash: B256::ZERO, raw: vec![1].into(), max_fee: 1, priority_fee: 1, at_ms: 1, cancels: false };
+    let prepared = Submission { signed: vec![first.clone()], ..Submission::prepared(5, 1_000_000, 1) };
+    let mut sent = Submission { stage: Stage::Sent, ..prepared.clone() };
+
+    let ledger = open(dir.path());
+    ledger.propose(&batch, 1).await.unwrap();
+    certify(&ledger, &certified(&batch, &[0])).await;
+    ledger.submit(id, &prepared).await.unwrap();
+    let before = file();
+    ledger.submit(id, &sent).await.unwrap();
+    assert!(file() == before, "the acceptance was written");
+    assert_eq!(current(&ledger), sent);
+    drop(ledger);
+
+    let ledger = open(dir.path());
+    assert_eq!(current(&ledger), prepared, "a restart sends the same bytes again");
+    sent.signed.push(Signed { hash: B256::repeat_byte(1), max_fee: 2, ..first });
+    ledger.submit(id, &sent).await.unwrap();
+    drop(ledger);
+    assert_eq!(current(&open(dir.path())), sent);
 }
