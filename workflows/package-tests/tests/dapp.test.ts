@@ -281,6 +281,26 @@ test.concurrent("a grant whose payment is not set up is ended, also after a relo
   await page.close();
 });
 
+test.concurrent("a wallet that limits its batches closes the account in several steps", async ({ expect }) => {
+  const { page, press, shows, enter, account, wallet } = await newUser("limited", DESKTOP);
+  await enter("5", "USDC", "Weekly");
+  await press("Start paying");
+  await shows("article", "Paid 5 USDC");
+  const { request } = wallet;
+  let refusals = 0;
+  wallet.request = async (call) => {
+    if (call.method !== "wallet_sendCalls" || Object(call.params?.[0]).calls.length === 1) return request(call);
+    refusals++;
+    throw { code: 5740, details: "too many calls" };
+  };
+  await press("Close account");
+  await press("Close and refund");
+  await press("Done");
+  const { transactions, grants } = await actions.prepareClose(bank, { network, account });
+  expect([refusals, transactions, grants]).toEqual([1, [], []]);
+  await page.close();
+});
+
 test.concurrent("both overviews warn before a first payment that the wallet or the deposit does not cover", async ({
   expect,
 }) => {

@@ -327,6 +327,36 @@ test("only a wallet that supports sponsors gets one, also for a single transacti
   expect([passed, await states(account)]).toEqual([[undefined, sponsor, sponsor], ["cancelled"]]);
 });
 
+test("a batch that is too large is sent in halves, and a declined half reports the executed one", async () => {
+  const { client, owner, habits } = await newUser("halves");
+  const transactions = Array.from({ length: 11 }, () => ({ to: payee, value: 1n, data: "0x" }) as const);
+  const plan = { ...(await actions.prepareAccount(client, { network, owner })), transactions };
+  const sizes: number[] = [];
+  habits.wallet_sendCalls = ([{ calls }], usual) => {
+    sizes.push(calls.length);
+    if (calls.length > 10) throw { code: 5740 };
+    if (calls.length === 5) throw { code: 4001 };
+    return usual();
+  };
+  await expect(actions.sendPlan(client, { network, plan })).rejects.toMatchObject({ hashes: [expect.any(String)] });
+  expect(sizes).toEqual([11, 6, 5]);
+});
+
+test("a batch names its sender with a checksum, and outlasts an outage of the wallet's service", async () => {
+  const { client, owner, account, habits, publication } = await newUser("outage");
+  const senders: string[] = [];
+  habits.wallet_sendCalls = ([{ from }], usual) => senders.push(from) && usual();
+  let failures = 10;
+  habits.wallet_getCallsStatus = (_, usual) => (failures-- > 0 ? Promise.reject(new Error("unavailable")) : usual());
+  const lowerCase = createWalletClient({
+    account: owner.toLowerCase() as Address,
+    transport: custom(client, { retryCount: 0 }),
+    pollingInterval: 50,
+  });
+  await actions.publishWorkflow(lowerCase, publication());
+  expect([senders, await states(account)]).toEqual([[owner], ["active"]]);
+});
+
 // It moves the chain's clock by years, so it comes last.
 test("MetaMask's contract pays each of 48 months within the retries", async () => {
   const { client, owner, account, grant, publication } = await newUser("monthly");

@@ -26,6 +26,7 @@ use crate::chain::residence::Residence;
 use crate::chain::wallet::{Maker, Wallet, getThresholdCall};
 use crate::model::amount::Amount;
 use crate::model::session::Opening;
+use crate::model::units::counted;
 use crate::send::direct::{self, call_from};
 use crate::send::exit::Exit;
 use crate::send::operation;
@@ -74,6 +75,9 @@ pub(crate) struct Request {
     signature: Option<Bytes>,
     /// What is left to deposit.
     amount: Option<Amount>,
+    /// The tokens that closing returns, besides those that the workflows name.
+    #[serde(default)]
+    tokens: Vec<Address>,
     /// Asks what closing would do.
     #[serde(default)]
     preview: bool,
@@ -98,6 +102,10 @@ pub(crate) enum Step {
         effects: Vec<String>,
         /// What stays behind.
         remains: Vec<String>,
+        /// Whether the account's tokens go to its owner. A wallet keeps them.
+        returns_tokens: bool,
+        /// The account's state, for an owner who has sent only the first transactions.
+        unfinished: Option<&'static str>,
     },
     /// The wallet has approved, and this many more signers of a Safe must.
     Approved {
@@ -129,11 +137,20 @@ async fn top_up(network: &Network, request: &Request) -> anyhow::Result<Step> {
 /// Stops the workflows, returns the funds, and then ends the grants of the connected wallet.
 async fn close(network: &Network, request: &Request) -> anyhow::Result<Step> {
     let from = request.from;
-    let exit = Box::pin(Exit::plan(network, request.account, None, &[])).await?;
-    if request.preview {
-        return Ok(preview(&exit, from));
+    let exit = Box::pin(Exit::plan(network, request.account, None, &request.tokens)).await?;
+    if let Some(wrong) = request.tokens.iter().find(|token| !exit.tokens.contains(token)) {
+        return Ok(refused(format!("{wrong} is no ERC-20 token on this chain.")));
     }
     let (sender, groups) = exit.transactions(network).await?;
+    if request.preview {
+        let transactions = match groups.len() {
+            _ if sender == from => groups.iter().map(Vec::len).sum(),
+            1 => 1,
+            // At worst, a Safe makes one call in each step.
+            _ => exit.calls().len(),
+        };
+        return Ok(preview(network, &exit, from, transactions));
+    }
     let calls = match groups.len() {
         1 => exit.calls(),
         _ if exit.stop.is_empty() => exit.returns,
@@ -151,13 +168,15 @@ async fn close(network: &Network, request: &Request) -> anyhow::Result<Step> {
     }
 }
 
-fn preview(exit: &Exit, from: Address) -> Step {
+/// What closing would do. `transactions` does not count those that end grants.
+fn preview(network: &Network, exit: &Exit, from: Address, mut transactions: usize) -> Step {
     let mut effects = exit.sentences();
     let mut remains = Vec::from_iter(
         exit.stuck().map(|funds| format!("{funds} cannot be returned now. Close the account again later.")),
     );
     for grant in &exit.grants {
         if grant.can_end(from) {
+            transactions += 1;
             effects.push(format!("A further transaction ends the permission to take {}.", grant.text));
         } else {
             remains.push(format!("The permission to take {} stays open. Revoke it in that wallet.", grant.text));
@@ -170,7 +189,26 @@ fn preview(exit: &Exit, from: Address) -> Step {
         _ => Some("Not everything could be checked, so more tokens or permissions may remain.".to_owned()),
     }));
     remains.dedup();
-    Step::Preview { effects, remains }
+    if transactions > 1 {
+        effects.push(format!("Your wallet asks you to confirm up to {}.", counted(transactions, "transaction")));
+    }
+    let returns_tokens = exit.to != exit.account;
+    if returns_tokens {
+        remains.push("A token that no workflow names stays in the account, unless you add it first.".to_owned());
+    }
+    let unfinished = unfinished(network, exit).filter(|_| !effects.is_empty());
+    Step::Preview { effects, remains, returns_tokens, unfinished }
+}
+
+/// How far closing has come, once the sessions have ended.
+fn unfinished(network: &Network, exit: &Exit) -> Option<&'static str> {
+    // The calls to the registry cancel workflows. All others return funds.
+    let has_funds = exit.returns.iter().any(|call| Address::from(call.to) != network.contracts.registry);
+    exit.stop.is_empty().then_some(if has_funds {
+        "Your workflows have ended, but the funds are not returned yet. Close the account again."
+    } else {
+        "Your workflows have ended, but some steps are left. Close the account again."
+    })
 }
 
 async fn change_session(network: &Network, request: &Request) -> anyhow::Result<Step> {

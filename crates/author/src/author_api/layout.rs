@@ -90,7 +90,11 @@ pub(crate) fn summary(summary: Option<&Summary>, purpose: Option<&str>, runs: u6
 
 pub(crate) fn title(found: &Registered) -> Html {
     let name = LocalNames::default().name(found);
-    html! { @if let Some(name) = name { (Text(name)) " " small { "#" (found.id) } } @else { "Workflow " (found.id) } }
+    html! {
+        span.name {
+            @if let Some(name) = name { (Text(name)) " " small { "#" (found.id) } } @else { "Workflow " (found.id) }
+        }
+    }
 }
 
 pub(crate) fn badge(report: &Report) -> Html {

@@ -20,6 +20,7 @@ use alloy::transports::http::reqwest;
 use axum::extract::{Path, RawQuery, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Json, Redirect, Response};
+use ditto_chain::bindings::registry::WorkflowRegistry::countCall;
 use ditto_chain::{ChainConfig, ContractsConfig, Rpc, RpcError, StoragePrice};
 use ditto_host::terminal::with_causes;
 use ditto_protocol::clock::{Clock, SystemClock};
@@ -81,6 +82,11 @@ pub struct Pages {
     /// The endpoints, and the DittoEntryPoint whose vaults are listed.
     vaults: Option<(ChainConfig, Address)>,
 }
+
+/// The registry has no workflow with the requested number.
+#[derive(Debug, thiserror::Error)]
+#[error("there is no such workflow")]
+struct UnknownWorkflow;
 
 /// A cached page.
 struct CachedPage {
@@ -165,11 +171,12 @@ impl Pages {
         });
         let (page, next) = match rendering.await {
             Ok(Ok(rendered)) => rendered,
+            Ok(Err(error)) if error.is::<UnknownWorkflow>() => return not_found("This workflow does not exist."),
             Ok(Err(error)) => {
                 // An error may contain the URL of the operator's endpoint, which is private.
                 tracing::debug!(error = with_causes(&error), "cannot render a page for authors");
-                let body = html! { h1 { "Nothing to show" } p { "This workflow does not exist, or the chain is not available now." } };
-                return answer(StatusCode::NOT_FOUND, document("Nothing to show", &body));
+                let body = html! { h1 { "Not available" } p { "This operator cannot read the chain now: try again soon." } };
+                return answer(StatusCode::SERVICE_UNAVAILABLE, document("Not available", &body));
             }
             Err(_elapsed) => {
                 let body = html! { h1 { "Too busy" } p { "Too many visitors at the moment: try again soon." } };
@@ -216,7 +223,7 @@ fn search_term(query: Option<&str>) -> String {
 /// The start page with the form.
 pub(super) async fn home(RawQuery(query): RawQuery) -> Response {
     let typed = search_term(query.as_deref());
-    if let Ok(id) = WorkflowId::from_str(&typed) {
+    if let Ok(id) = WorkflowId::from_str(typed.trim_start_matches('#')) {
         return Redirect::to(&format!("/workflow/{id}")).into_response();
     }
     if let Ok(account) = Address::from_str(&typed) {
@@ -234,15 +241,27 @@ pub(super) async fn home(RawQuery(query): RawQuery) -> Response {
 }
 
 /// The page about one workflow.
-pub(super) async fn workflow(State(shown): State<Shown>, Path(id): Path<WorkflowId>) -> Response {
+pub(super) async fn workflow(State(shown): State<Shown>, Path(id): Path<String>) -> Response {
     let Some(pages) = &shown.pages else { return StatusCode::NOT_FOUND.into_response() };
-    let render = || async { detail::page(&pages.latest().await?, id, &shown.recent).await };
+    let Ok(id) = WorkflowId::from_str(&id) else { return not_found("A workflow's id is a number.") };
+    let render = || async {
+        let network = pages.latest().await?;
+        let page = detail::page(&network, id, &shown.recent).await;
+        if page.is_err() {
+            let count = network.rpc.call(network.contracts.registry, &countCall {}, network.block.hash).await?;
+            anyhow::ensure!((1..=count).contains(&id), UnknownWorkflow);
+        }
+        page
+    };
     pages.cached_or_render(format!("workflow {id}"), render).await
 }
 
 /// The page about the workflows of an address, and of the accounts that it owns.
-pub(super) async fn account(State(shown): State<Shown>, Path(account): Path<Address>) -> Response {
+pub(super) async fn account(State(shown): State<Shown>, Path(account): Path<String>) -> Response {
     let Some(pages) = &shown.pages else { return StatusCode::NOT_FOUND.into_response() };
+    let Ok(account) = Address::from_str(&account) else {
+        return not_found("An address is 0x and 40 hexadecimal digits.");
+    };
     let render = || async {
         overview::page(&pages.latest().await?, account, &pages.directory, pages.vaults.as_ref(), &shown.recent).await
     };
@@ -258,10 +277,9 @@ pub(crate) async fn action(State(shown): State<Shown>, Json(request): Json<actio
     });
     match step.await.unwrap_or_else(|elapsed| Err(elapsed.into())) {
         Ok(step) => {
-            if matches!(step, actions::Step::Done) {
-                let account = request.account.to_string();
-                pages.cache.lock().retain(|_, cached| !cached.page.contains(&account));
-            }
+            // Any request may follow a transaction, also of an action that is left unfinished.
+            let account = request.account.to_string();
+            pages.cache.lock().retain(|_, cached| !cached.page.contains(&account));
             Json(step).into_response()
         }
         Err(error) => {
@@ -286,6 +304,10 @@ pub(super) async fn style() -> impl IntoResponse {
         [(header::CONTENT_TYPE, "text/css; charset=utf-8"), (header::CACHE_CONTROL, "no-cache")],
         include_str!("style.css"),
     )
+}
+
+fn not_found(reason: &str) -> Response {
+    answer(StatusCode::NOT_FOUND, document("Nothing to show", &html! { h1 { "Nothing to show" } p { (reason) } }))
 }
 
 fn answer(status: StatusCode, page: String) -> Response {

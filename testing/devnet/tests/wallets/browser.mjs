@@ -1,7 +1,7 @@
 // Chromium with a scripted wallet. `SCREENSHOTS=DIRECTORY` saves what it shows.
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { getBytes, toQuantity } from "ethers";
+import { getBytes, keccak256, toQuantity } from "ethers";
 import { chromium } from "playwright-core";
 import { chainId, eventually, provider, site } from "./chain.mjs";
 
@@ -14,6 +14,15 @@ const executablePath = process.env.PATH.split(":")
   .find(existsSync);
 assert.ok(executablePath, "Chromium is missing: run scripts/setup.sh browser");
 export const browser = await chromium.launch({ executablePath, args: ["--disable-gpu", "--disable-quic"] });
+
+/** Signs a transaction, and has another with its nonce and `wallet.replaces` mined instead. Returns the first one's hash. */
+async function replace(wallet, transaction) {
+  const first = await wallet.key.populateTransaction(transaction);
+  const hash = keccak256(await wallet.key.signTransaction(first));
+  wallet.replaced = { hash, nonce: toQuantity(first.nonce) };
+  await wallet.key.sendTransaction({ ...first, maxFeePerGas: first.maxFeePerGas * 2n, ...wallet.replaces });
+  return hash;
+}
 
 async function answer(wallet, { method, params }) {
   switch (method) {
@@ -28,8 +37,12 @@ async function answer(wallet, { method, params }) {
       return wallet.key.signMessage(getBytes(params[0]));
     case "eth_sendTransaction":
       assert.equal(wallet.chain, chainId);
-      if (wallet.declines) return { code: 4001 };
+      if (wallet.confirms <= 0) return { code: 4001 };
+      wallet.confirms--;
+      if (wallet.replaces) return replace(wallet, params[0]);
       return (await wallet.key.sendTransaction({ ...params[0], gasLimit: params[0].gas })).hash;
+    case "eth_getTransactionByHash":
+      return params[0] === wallet.replaced?.hash ? wallet.replaced : provider.send(method, params);
     default:
       return provider.send(method, params);
   }
@@ -46,9 +59,9 @@ function inject(isMobile) {
     );
 }
 
-/** Opens the start page. With a key, the browser has a wallet, which begins on another chain. */
+/** Opens the start page. With a key, the browser has a wallet, which begins on another chain, and declines after `confirms` transactions. */
 export async function visit(device, key) {
-  const [page, wallet, errors] = [await browser.newPage(device), { key, chain: 1 }, []];
+  const [page, wallet, errors] = [await browser.newPage(device), { key, chain: 1, confirms: Infinity }, []];
   page.setDefaultTimeout(120_000);
   page.on("pageerror", (error) => errors.push(error));
   if (key) {

@@ -94,6 +94,22 @@ async function topUpAndClose(tab, account, owners) {
   await tab.page.close();
 }
 
+/** A new owner's DittoAccount, without workflows. */
+async function newAccount(name) {
+  const owner = await newKey();
+  const project = await newProject(name, owner.address);
+  const { account } = JSON.parse(await project.run(`account new --json ${await keystore(owner)}`));
+  return { owner, account };
+}
+
+/** Opens the page of an owner, and waits until it shows the account. */
+async function openAccount(device, owner, account) {
+  const tab = await visit(device, owner);
+  await tab.press("Use my browser wallet");
+  await tab.shows("h2", account);
+  return tab;
+}
+
 async function lifeWithKey(project, owner, device) {
   const key = await keystore(owner);
   await project.refuses(`publish ${key}`, /workflow account prepare/);
@@ -251,6 +267,82 @@ describe("existing wallets", { concurrency: true }, () => {
     }
   });
 
+  it("the page says what a declined second step of closing has left", async () => {
+    const owner = await newKey();
+    const [project, key] = [await newProject("declined", owner.address), await keystore(owner)];
+    await project.run(`account prepare ${key}`);
+    await project.run(`publish ${key}`);
+    await project.run(`account top-up --amount 7gwei ${key}`);
+    const tab = await openAccount(PHONE, owner, owner.address);
+    tab.wallet.confirms = 1;
+    await tab.press("Close account");
+    await tab.shows("#notice", "up to 3 transactions");
+    await tab.press("Yes, close");
+    await tab.shows("#notice", /You declined.*1 transaction was executed.*have ended, but the funds are not returned/);
+    await tab.press("Close");
+    await tab.shows("h1", "No workflow is running");
+    tab.wallet.confirms = Infinity;
+    await topUpAndClose(tab, owner.address, [owner]);
+  });
+
+  it("a top-up refuses an ambiguous amount, and follows a transaction that the wallet replaces", async () => {
+    const { owner, account } = await newAccount("replaced");
+    const before = await deposit(account);
+    const tab = await openAccount(DESKTOP, owner, account);
+    const enter = async (amount) => {
+      await tab.page.getByLabel("Amount in ether").fill(amount);
+      await tab.page.keyboard.press("Enter");
+    };
+    await tab.press("Top up");
+    await enter("1,000");
+    await tab.shows("#notice", "1,000 can be read in two ways");
+    tab.wallet.replaces = { to: owner.address, data: "0x", value: 0 };
+    await enter("0.1 ether");
+    await tab.shows("#notice", "Your wallet cancelled transaction");
+    assert.equal(await deposit(account), before);
+
+    tab.wallet.replaces = {};
+    await tab.press("Top up");
+    await Promise.all([tab.page.waitForEvent("load"), enter("0.1 ether")]);
+    assert.equal(await deposit(account), before + parseEther("0.1"));
+    await tab.shows(".balances", "0.1 ether");
+    await tab.page.close();
+  });
+
+  it("closing mentions tokens that no workflow names, and returns one that the owner adds", async () => {
+    const { owner, account } = await newAccount("stray");
+    await mint(account, 777);
+    const tab = await openAccount(PHONE, owner, account);
+    await tab.press("Close account");
+    await tab.shows("#notice", "A token that no workflow names stays in the account");
+    await tab.press("Add a token");
+    await tab.page.getByLabel("Token's address").fill(owner.address);
+    await tab.press("Add");
+    await tab.shows("#notice", "is no ERC-20 token");
+    await tab.page.getByLabel("Token's address").fill(token);
+    await tab.press("Add");
+    await tab.shows("#notice", "gets 777 USD");
+    await tab.press("Yes, close");
+    await tab.shows("#notice", "The account is closed");
+    assert.deepEqual([await dollars(account), await dollars(owner.address)], [0, 777]);
+    await tab.page.close();
+  });
+
+  it("the page explains a wrong address or number", async () => {
+    for (const [path, reason] of [
+      ["account/0x12", /40 hexadecimal digits/],
+      ["workflow/x", /is a number/],
+      ["?q=%23999999", /This workflow does not exist/],
+    ]) {
+      const response = await eventually(path, async () => {
+        const answer = await fetch(`${site}/${path}`);
+        return answer.status !== 503 && answer;
+      });
+      assert.equal(response.status, 404);
+      assert.match(await response.text(), reason);
+    }
+  });
+
   it("the page shows an owner what is wrong, allowed and moved", async () => {
     const owner = await newKey();
     const key = await keystore(owner);
@@ -298,10 +390,13 @@ describe("existing wallets", { concurrency: true }, () => {
       await tab.look("notice");
     }
     const tab = tabs[1];
-    Object.assign(tab.wallet, { key: owner, declines: true });
+    Object.assign(tab.wallet, { key: owner, confirms: 0 });
     await tab.press("Pause");
-    await tab.shows("#notice", "You declined");
-    tab.wallet.declines = false;
+    await tab.shows("#notice", "You declined in the wallet. Nothing was sent.");
+    tab.wallet.confirms = Infinity;
+    await tab.press("Revoke");
+    await tab.shows("#notice", `Revoke payroll #${workflow}?`);
+    await tab.page.keyboard.press("Escape");
     await agree(tab, [owner], "Revoke", "Keep", "Revoke", "Yes, revoke");
     await tab.shows("mark", "revoked");
     assert.match(await tab.look("revoked"), /What it may do\s+Nothing/);
