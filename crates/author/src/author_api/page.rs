@@ -175,7 +175,8 @@ impl Pages {
             Ok(Err(error)) => {
                 // An error may contain the URL of the operator's endpoint, which is private.
                 tracing::debug!(error = with_causes(&error), "cannot render a page for authors");
-                let body = html! { h1 { "Not available" } p { "This operator cannot read the chain now: try again soon." } };
+                let body =
+                    html! { h1 { "Not available" } p { "This operator cannot read the chain now: try again soon." } };
                 return answer(StatusCode::SERVICE_UNAVAILABLE, document("Not available", &body));
             }
             Err(_elapsed) => {
