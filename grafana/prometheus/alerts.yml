@@ -1045,6 +1045,18 @@ groups:
           action: |
             Its output names the cause, which is usually the endpoint. Afterwards, check the missed blocks with `--from-block`.
 
+      - alert: DittoVerifierBehind
+        expr: ditto_verifier_blocks_behind > 64
+        for: 5m
+        labels: *warning
+        annotations:
+          summary: "{{ $labels.instance }} is far behind the head"
+          runbook: "{{ $externalLabels.runbooks }}docs/reference/runbook.md#dittoverifierbehind"
+          description: >-
+            A verifier is more than 64 blocks behind. A full node keeps the state of about 128, and older batches cannot be verified there.
+          action: |
+            Give it a faster endpoint, or more processors. Check the blocks that it reports as not verified with `--from-block` and an archive node.
+
   # Operators that run vaults' workflows at a DittoEntryPoint.
   - name: ditto-executor
     rules:

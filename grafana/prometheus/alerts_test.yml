@@ -1785,6 +1785,21 @@ tests:
             exp_annotations:
               summary: "v cannot verify some batches"
               runbook: docs/reference/runbook.md#dittoverifierblind
+  - name: 'DittoVerifierBehind: not while it catches up after a restart'
+    interval: 1m
+    input_series:
+      - series: ditto_verifier_blocks_behind{job="ditto-verifier",instance="v"}
+        values: 500 100 3x8 100x10
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: DittoVerifierBehind
+      - eval_time: 20m
+        alertname: DittoVerifierBehind
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ditto-verifier, instance: v }
+            exp_annotations:
+              summary: "v is far behind the head"
+              runbook: docs/reference/runbook.md#dittoverifierbehind
   - name: 'DittoCallsDiffer: from the first difference until the next start'
     interval: 1m
     input_series:

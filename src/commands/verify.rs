@@ -2,6 +2,7 @@
 
 use std::io::{stderr, stdout};
 use std::net::SocketAddr;
+use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -21,6 +22,7 @@ use ditto_host::terminal::with_causes;
 use ditto_host::with_priority;
 use ditto_telemetry::{Metrics, Readiness, TelemetryConfig, serve};
 use ditto_workflow::slot::Chains;
+use futures::{StreamExt, stream};
 use serde_json::json;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
@@ -29,13 +31,13 @@ use tracing::Level;
 use super::verify_position::Position;
 use crate::config::OperatorConfig;
 use crate::observe::checks::rules::Rules;
-use crate::verification::{Batch, Finding, Location, Verifier};
+use crate::verification::{Batch, Finding, Location, NO_STATE, Verifier};
 
 /// `--follow` stays this many blocks behind the head, which is replaced most often.
 const CONFIRMATIONS: u64 = 2;
-/// A batch is tried this often before it counts as unknown.
-const ATTEMPTS: usize = 3;
-/// Pause between two attempts, and between two polls.
+/// Batches that are checked at the same time. One takes about 16 round trips.
+const CONCURRENCY: usize = 16;
+/// The pause between two polls.
 const PAUSE: Duration = Duration::from_secs(1);
 
 #[derive(Args)]
@@ -134,7 +136,9 @@ impl<'a> Session<'a> {
         let contracts = config.contracts().context("the network announces no contracts")?;
         let mut chains = Chains::new();
         for (id, settings) in &config.chains {
-            let rpc = Arc::new(Rpc::new(*id, settings)?).with_block_proofs(settings).await?;
+            let mut settings = settings.clone();
+            settings.limits.concurrency = settings.limits.concurrency.max(2 * CONCURRENCY);
+            let rpc = Arc::new(Rpc::new(*id, &settings)?).with_block_proofs(&settings).await?;
             chains.insert(*id, Batcher::start(rpc, settings.batch));
         }
         let rpc = chains[&announcement.chain].rpc().clone();
@@ -152,7 +156,7 @@ impl<'a> Session<'a> {
         if !options.json {
             println!("network {} at {center}, on chain {}", config.network.name.escape_debug(), rpc.chain());
         }
-        let verifier = Verifier::new(&config, Arc::new(chains), contracts, first)?;
+        let verifier = Verifier::new(config.clone(), Arc::new(chains), contracts, first)?;
         let network = config.network.name.clone();
         Ok(Self { options, network, center, rpc, verifier, readiness, worst: Finding::Same })
     }
@@ -205,22 +209,63 @@ impl<'a> Session<'a> {
     async fn check_page(&mut self, pager: &mut LogPager, from: u64, end: Option<u64>) -> anyhow::Result<Option<u64>> {
         let head = read_head(&self.rpc, Request::header(LATEST)).await?;
         let to = end.unwrap_or(head.number.saturating_sub(CONFIRMATIONS));
+        metrics::gauge!("ditto_verifier_blocks_behind").set(head.number.saturating_sub(from) as f64);
         if to < from {
             return Ok(None);
         }
-        let filter =
+        let mut filter =
             LogFilter { address: vec![self.center], topics: vec![vec![BatchCertified::SIGNATURE_HASH]], from, to };
-        ditto_chain::require_logs(&self.rpc, from, head.number).await?;
-        let page = pager.page(&self.rpc, (head.number, head.hash).into(), &filter).await?;
-        self.check(&page.logs).await;
-        metrics::gauge!("ditto_verifier_block").set(page.last.number as f64);
-        Ok(Some(page.last.number))
+        let anchor = (head.number, head.hash).into();
+        let (has_logs, without_state) = tokio::join!(
+            ditto_chain::require_logs(&self.rpc, from, head.number),
+            self.verifier.last_without_state(from, head.number)
+        );
+        has_logs?;
+        let last = if let Some(last) = without_state {
+            filter.to = last.min(to);
+            let mut batches = 0;
+            while filter.from <= filter.to {
+                let page = pager.page(&self.rpc, anchor, &filter).await?;
+                batches += page.logs.len();
+                filter.from = page.last.number + 1;
+            }
+            self.report_unverified(from..=filter.to, batches);
+            filter.to
+        } else {
+            let page = pager.page(&self.rpc, anchor, &filter).await?;
+            self.check(&page.logs).await;
+            page.last.number
+        };
+        metrics::gauge!("ditto_verifier_block").set(last as f64);
+        Ok(Some(last))
+    }
+
+    fn report_unverified(&mut self, blocks: RangeInclusive<u64>, batches: usize) {
+        if batches == 0 {
+            return;
+        }
+        let (from, to) = blocks.into_inner();
+        let line = if self.options.json {
+            json!({ "block": from, "to_block": to, "batches": batches, "error": NO_STATE }).to_string()
+        } else {
+            format!("blocks {from} to {to}, with {batches} of the batches: NOT VERIFIED: {NO_STATE}")
+        };
+        println!("{}", with_priority(stdout(), Level::WARN, &line));
+        record(&mut self.worst, Finding::Unknown(NO_STATE.to_owned()), batches);
     }
 
     async fn check(&mut self, logs: &[Log]) {
-        for log in logs {
+        let verify = async |log: &Log| {
             let (transaction, block) = log.transaction_hash.zip(log.block_number).unwrap_or_default();
-            let findings = match self.verify_batch(log, transaction, block).await {
+            let result = match BatchCertified::decode_log(&log.inner) {
+                Ok(event) => self.verifier.verify(&Location { event: event.data, transaction, block }).await,
+                Err(error) => Err(error.into()),
+            };
+            (transaction, block, result)
+        };
+        let mut results = stream::iter(logs).map(verify).buffered(CONCURRENCY);
+        while let Some((transaction, block, result)) = results.next().await {
+            let findings = match result {
                 Ok(batch) => {
                     show(&batch, self.options.json);
                     batch.operations.into_iter().map(|operation| operation.finding).collect()
@@ -237,24 +282,15 @@ impl<'a> Session<'a> {
                 }
             };
             for finding in findings {
-                metrics::counter!("ditto_verifier_operations_total", "result" => <&str>::from(&finding)).increment(1);
-                self.worst = finding.max(self.worst.clone());
+                record(&mut self.worst, finding, 1);
             }
         }
     }
+}
 
-    async fn verify_batch(&mut self, log: &Log, transaction: B256, block: u64) -> anyhow::Result<Batch> {
-        let location = Location { event: BatchCertified::decode_log(&log.inner)?.data, transaction, block };
-        let is_conclusive =
-            |batch: &Batch| !batch.operations.iter().any(|operation| matches!(operation.finding, Finding::Unknown(_)));
-        for _ in 1..ATTEMPTS {
-            match self.verifier.verify(&location).await {
-                Ok(batch) if is_conclusive(&batch) => return Ok(batch),
-                _ => tokio::time::sleep(PAUSE).await,
-            }
-        }
-        self.verifier.verify(&location).await
-    }
+fn record(worst: &mut Finding, finding: Finding, count: usize) {
+    metrics::counter!("ditto_verifier_operations_total", "result" => <&str>::from(&finding)).increment(count as u64);
+    *worst = finding.max(worst.clone());
 }
 
 fn show(batch: &Batch, as_json: bool) {

@@ -26,10 +26,15 @@ pub(crate) fn describe_verifier() {
         "Operations that `workflow verify` checked, by result. A batch that it cannot read counts as one unknown operation."
     );
     describe_gauge!("ditto_verifier_block", "The last block that `workflow verify` has checked.");
+    describe_gauge!(
+        "ditto_verifier_blocks_behind",
+        "Blocks from the next one that `workflow verify` checks to the head."
+    );
     for result in ["same", "unverifiable", "unknown", "different"] {
         counter!("ditto_verifier_operations_total", "result" => result).increment(0);
     }
     metrics::gauge!("ditto_verifier_block").set(0.0);
+    metrics::gauge!("ditto_verifier_blocks_behind").set(0.0);
 }
 
 pub fn describe() {

@@ -6,6 +6,7 @@ mod compare;
 mod rerun;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use alloy::primitives::{Address, B256};
 use anyhow::Context;
@@ -14,12 +15,20 @@ use ditto_chain::{Batcher, ContractsConfig, LATEST, Request, RpcError, SetReader
 use ditto_protocol::clock::Slot;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::task::WorkflowId;
+use ditto_sandbox::Sandbox;
 use ditto_workflow::slot::Chains;
+use parking_lot::Mutex;
 use serde::Serialize;
 
 use self::certificate::Certificates;
 use self::rerun::Reruns;
 use crate::config::OperatorConfig;
+
+/// A batch is tried this often before it counts as unknown.
+const ATTEMPTS: usize = 3;
+/// The pause between two attempts.
+const PAUSE: Duration = Duration::from_secs(1);
+pub(crate) const NO_STATE: &str = "the endpoint lacks the state of that time, so give `--node-url` an archive node";
 
 /// The result for one operation. The order is by severity.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, strum::IntoStaticStr)]
@@ -61,15 +70,18 @@ pub(crate) struct Location {
     pub block: u64,
 }
 
+/// Checks several batches at the same time, if they are begun in the order of their blocks.
 pub(crate) struct Verifier {
     target: Batcher,
     certificates: Certificates,
-    reruns: Reruns,
+    /// Each has its own copy of the registry and of the workflows' pasts, so another is made only when all are busy.
+    idle: Mutex<Vec<Reruns>>,
+    new_reruns: Box<dyn Fn() -> Reruns>,
 }
 
 impl Verifier {
     pub(crate) fn new(
-        config: &OperatorConfig,
+        config: Arc<OperatorConfig>,
         chains: Arc<Chains>,
         contracts: ContractsConfig,
         first_block: u64,
@@ -80,30 +92,64 @@ impl Verifier {
         let sets = SetReader::new(target.rpc().clone(), obls, 0);
         let domain = SigningDomain { chain_id, attestation_center, entry_point };
         let certificates = Certificates { rpc: target.rpc().clone(), sets, domain };
-        Ok(Self { target, certificates, reruns: Reruns::new(config, chains, contracts, domain, first_block)? })
+        let sandbox = Arc::new(Sandbox::start(config.sandbox.clone()).context("the sandbox does not start")?);
+        let new_reruns = move || Reruns::new(&config, chains.clone(), contracts, domain, first_block, sandbox.clone());
+        Ok(Self { target, certificates, idle: Mutex::default(), new_reruns: Box::new(new_reruns) })
     }
 
     /// Fails if the certificate is invalid or cannot be read.
-    pub(crate) async fn verify(&mut self, location: &Location) -> anyhow::Result<Batch> {
-        let result = self.check(location).await;
-        if result.is_err() && self.lacks_state(location.block.saturating_sub(1)).await {
-            return result.context("the endpoint lacks this batch's state, so give `--node-url` an archive node");
-        }
+    pub(crate) async fn verify(&self, location: &Location) -> anyhow::Result<Batch> {
+        let mut reruns = self.idle.lock().pop().unwrap_or_else(&self.new_reruns);
+        let result = self.attempts(&mut reruns, location).await;
+        self.idle.lock().push(reruns);
         result
     }
 
-    /// Whether the endpoint refuses a block's state, although it serves the latest one's.
+    async fn attempts(&self, reruns: &mut Reruns, location: &Location) -> anyhow::Result<Batch> {
+        let is_unknown = |operation: &Operation| matches!(operation.finding, Finding::Unknown(_));
+        for _ in 1..ATTEMPTS {
+            let result = self.check(reruns, location).await;
+            if result.as_ref().is_ok_and(|batch| !batch.operations.iter().any(is_unknown)) {
+                return result;
+            }
+            if self.lacks_state(location.block).await {
+                return result.context(NO_STATE);
+            }
+            tokio::time::sleep(PAUSE).await;
+        }
+        self.check(reruns, location).await
+    }
+
+    /// The last one of these blocks whose batches cannot be checked for lack of state; `None` if the first one's can.
+    pub(crate) async fn last_without_state(&self, from: u64, head: u64) -> Option<u64> {
+        if !self.lacks_state(from).await {
+            return None;
+        }
+        let (mut lacking, mut served) = (from, head);
+        while lacking + 1 < served {
+            let middle = lacking.midpoint(served);
+            if self.lacks_state(middle).await {
+                lacking = middle;
+            } else {
+                served = middle;
+            }
+        }
+        // A batch needs the state of its pin, which is earlier, and the endpoint drops more while the first ones are checked.
+        Some(lacking + head.saturating_sub(lacking) / 4)
+    }
+
+    /// Whether the endpoint refuses the state before a block, although it serves the latest one's.
     async fn lacks_state(&self, block: u64) -> bool {
-        let requests = [block.into(), LATEST].map(|block| Request::balance(Address::ZERO, block));
+        let requests = [block.saturating_sub(1).into(), LATEST].map(|block| Request::balance(Address::ZERO, block));
         let answers = self.target.rpc().ask_all(requests.into()).await;
         matches!(answers[..], [Err(RpcError::Node { .. }), Ok(_)])
     }
 
-    async fn check(&mut self, location: &Location) -> anyhow::Result<Batch> {
+    async fn check(&self, reruns: &mut Reruns, location: &Location) -> anyhow::Result<Batch> {
         let Location { event, transaction, block } = location;
         let head = read_head(self.target.rpc(), Request::block(*block)).await?;
         let certified = self.certificates.verify(event, *transaction, &head).await?;
-        let findings = self.reruns.check(&certified, &head).await;
+        let findings = reruns.check(&certified, &head).await;
         let findings = findings.with_context(|| format!("cannot repeat the runs of slot {}", event.slot))?;
         let operations = certified.operations.iter().zip(findings).map(|(operation, finding)| Operation {
             workflow: operation.occurrence.workflow,

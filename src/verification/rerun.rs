@@ -46,7 +46,7 @@ pub(super) struct Reruns {
     reads: Arc<ReadCache>,
     registry: Registry,
     occurrences: Occurrences,
-    sandbox: Sandbox,
+    sandbox: Arc<Sandbox>,
     domain: SigningDomain,
     dry_runs: DryRuns,
     policies: Policies,
@@ -59,7 +59,8 @@ impl Reruns {
         contracts: ContractsConfig,
         domain: SigningDomain,
         first_block: u64,
-    ) -> anyhow::Result<Self> {
+        sandbox: Arc<Sandbox>,
+    ) -> Self {
         let network = Arc::new(config.network.clone());
         let target = chains[&config.network.target_chain].clone();
         let reads = ReadCache::new(chains, &config.reads);
@@ -68,8 +69,7 @@ impl Reruns {
         let occurrences =
             Occurrences::new(network.clone(), configs, reads.clone(), target.clone(), contracts, Arc::default(), index)
                 .assuming_values();
-        let sandbox = Sandbox::start(config.sandbox.clone()).context("the sandbox does not start")?;
-        Ok(Self {
+        Self {
             network,
             contracts,
             domain,
@@ -80,7 +80,7 @@ impl Reruns {
             registry: Registry::new(contracts.registry, first_block),
             occurrences,
             sandbox,
-        })
+        }
     }
 
     /// One finding for each operation of a batch that executed in `block`.
@@ -206,7 +206,7 @@ impl Reruns {
 
     async fn compare(&self, operation: &Approved, due: &Due, batch_tasks: usize) -> Result<Finding, Finding> {
         let script = DueScript {
-            sandbox: &self.sandbox,
+            sandbox: &*self.sandbox,
             network: &self.network,
             registry: self.contracts.registry,
             due,

@@ -84,11 +84,13 @@ pub async fn noticed(rpc: &Rpc, announcement: &Announcement, block: B256) -> Res
         change.detail += origin_warning(announcement.is_trusted_registry(rpc, registry, block).await);
     }
     let obls = announcement.obls;
-    let grace = rpc.call(obls, &OBLS::nextGraceSecondsCall {}, block).await?;
+    let (grace, source, from) = futures::try_join!(
+        rpc.call(obls, &OBLS::nextGraceSecondsCall {}, block),
+        rpc.call(obls, &OBLS::powerSourceCall {}, block),
+        rpc.call(obls, &OBLS::powerSourceNoticeEndsCall {}, block),
+    )?;
     let detail = format!("a replaced operator set stays accepted for {} seconds", grace.next);
     all.push(Noticed { kind: "grace", detail, from: grace.from });
-    let source = rpc.call(obls, &OBLS::powerSourceCall {}, block).await?;
-    let from = rpc.call(obls, &OBLS::powerSourceNoticeEndsCall {}, block).await?;
     if from > now {
         let mut detail = format!("{source} chooses the operator sets");
         for review in review_source(rpc, deployer, announcement.contract, obls, source, block).await? {

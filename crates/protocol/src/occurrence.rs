@@ -76,7 +76,7 @@ impl std::fmt::Display for Occurrence {
 
 /// The share of a workflow's waiting events that an operation has handled. The number that it spends contains the
 /// share, so the chain records which events the next run gets.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Share {
     /// All events, or there were none.
@@ -193,8 +193,9 @@ impl Region {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use proptest::prelude::*;
+
+    use super::*;
 
     proptest! {
         #[test]

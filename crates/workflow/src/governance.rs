@@ -39,9 +39,14 @@ impl Pending {
     /// When the endpoint does not answer.
     pub async fn read(rpc: &Rpc, contracts: &ContractsConfig, block: B256, now: u64) -> Result<Self, RpcError> {
         let obls = contracts.obls;
-        let next = rpc.call(contracts.validator_module, &nextHookCall {}, block).await?;
-        let (hook, hook_from): (Address, U256) = next.into();
-        let id = rpc.call(obls, &OBLS::currentSetIdCall {}, block).await?;
+        let (next_hook, id, quorum_from, notice, power_source) = futures::try_join!(
+            rpc.call(contracts.validator_module, &nextHookCall {}, block),
+            rpc.call(obls, &OBLS::currentSetIdCall {}, block),
+            rpc.call(contracts.attestation_center, &definitionNoticeEndsCall {}, block),
+            rpc.call(obls, &OBLS::nextSettleSecondsCall {}, block),
+            rpc.call(obls, &OBLS::powerSourceCall {}, block),
+        )?;
+        let (hook, hook_from): (Address, U256) = next_hook.into();
         let from = rpc.call(obls, &OBLS::countsFromCall { setId: id }, block).await?;
         // A withdrawn set never comes into force.
         let set = if from > now && from != u64::MAX {
@@ -50,15 +55,13 @@ impl Pending {
         } else {
             None
         };
-        let quorum_from: u64 =
-            rpc.call(contracts.attestation_center, &definitionNoticeEndsCall {}, block).await?.saturating_to();
-        let notice = rpc.call(obls, &OBLS::nextSettleSecondsCall {}, block).await?;
+        let quorum_from: u64 = quorum_from.saturating_to();
         Ok(Self {
             hook: (!hook.is_zero()).then(|| (hook, hook_from.saturating_to())),
             set,
             quorum: (quorum_from != 0 && quorum_from.saturating_add(PROPOSAL_LIFETIME) > now).then_some(quorum_from),
             notice: (notice.from > now).then(|| notice.into()),
-            power_source: rpc.call(obls, &OBLS::powerSourceCall {}, block).await?,
+            power_source,
         })
     }
 }

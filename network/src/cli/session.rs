@@ -79,8 +79,8 @@ impl Common {
         let name = self.file().display().to_string();
         let spec = match self.spec() {
             Ok(spec) => spec,
-            Err(error) if self.file.is_some() => return Err(error),
-            // The default file may be missing, or describe another network.
+            Err(error) if self.file.as_ref().is_some_and(|file| file.exists()) => return Err(error),
+            // `--contract-addr` replaces a missing file, and the default one may describe another network.
             Err(_) => return Ok(Vec::new()),
         };
         let plan = move |planner: &mut Planner| setup::plan(planner, &spec, std::path::Path::new(""));

@@ -51,8 +51,11 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
     let report = &details.report;
     let status @ WorkflowStatus { found, .. } = &report.status;
     let session = SessionId::from(&found.workflow);
-    let mut allowed = Allowed::read(network, session, details.decoder.clone()).await?;
-    let balances = Balances::read(network, session.account).await?;
+    let (allowed, balances) = futures::join!(
+        Allowed::read(network, session, details.decoder.clone()),
+        Balances::read(network, session.account)
+    );
+    let (mut allowed, balances) = (allowed?, balances?);
     let now = network.block.timestamp;
     let code = published::code(network, found).await.and_then(|code| crate::model::restored::text_or_calls(&code));
     let (script, declared) = code.unwrap_or_default();

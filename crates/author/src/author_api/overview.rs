@@ -9,6 +9,7 @@ use ditto_evaluator::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::history::recent::Recent;
 use ditto_workflow::registry::REVERTS;
+use futures::future::try_join_all;
 use maud::{Html, html};
 
 use crate::author_api::allowed::Allowed;
@@ -69,10 +70,9 @@ pub(crate) async fn page(
     let first = first_account(network, owner).await.filter(|account| !found.contains(account));
     found.extend(first);
     let further = found.split_off(found.len().min(SHOWN));
-    let mut accounts = Vec::new();
-    for address in &found {
-        accounts.extend(read_account(network, *address, recent).await?);
-    }
+    let accounts = try_join_all(found.iter().map(|address| read_account(network, *address, recent)));
+    let (accounts, changes) = futures::join!(accounts, governance::read(network));
+    let accounts = Vec::from_iter(accounts?.into_iter().flatten());
     found.retain(|address| all_vaults.contains(address));
     let mut vaults = Vec::new();
     if !found.is_empty()
@@ -82,8 +82,7 @@ pub(crate) async fn page(
         decoder.units = Units::on(network.rpc.chain());
         vaults = registry.read_active(&found, &mut decoder).await?;
     }
-    let warnings =
-        Code::GovernanceChange.warnings(governance::read(network).await.iter().flat_map(governance::describe));
+    let warnings = Code::GovernanceChange.warnings(changes.iter().flat_map(governance::describe));
     let body = html! {
         (render(owner, &accounts, &vaults, &warnings))
         @if !is_complete { p.warn { "The search for this address's accounts is not finished: reload the page to continue it." } }

@@ -17,11 +17,12 @@ use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256};
 use alloy::transports::http::reqwest;
+use anyhow::Context;
 use axum::extract::{Path, RawQuery, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Json, Redirect, Response};
 use ditto_chain::bindings::registry::WorkflowRegistry::countCall;
-use ditto_chain::{ChainConfig, ContractsConfig, Rpc, RpcError, StoragePrice};
+use ditto_chain::{ChainConfig, ContractsConfig, OtherUsers, Rpc, RpcError, StoragePrice};
 use ditto_host::terminal::with_causes;
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::network::NetworkConfig;
@@ -30,7 +31,9 @@ use ditto_workflow::history::recent::Recent;
 use maud::html;
 use parking_lot::Mutex;
 use serde_json::json;
-use tokio::sync::Semaphore;
+use tokio::runtime::Handle;
+use tokio::sync::{Semaphore, oneshot};
+use tokio::time::timeout_at;
 
 use crate::author_api::directory::Directory;
 use crate::author_api::html::Text;
@@ -74,7 +77,7 @@ pub struct Pages {
     /// Seconds between the target chain's pin and its slot.
     pin_lag: u64,
     /// Limits the visitors for whom the chain is queried.
-    visitors: Semaphore,
+    visitors: Arc<Semaphore>,
     cache: Mutex<HashMap<String, CachedPage>>,
     /// The price of storage, and when it was read.
     storage: Mutex<Option<(StoragePrice, Instant)>>,
@@ -87,6 +90,10 @@ pub struct Pages {
 #[derive(Debug, thiserror::Error)]
 #[error("there is no such workflow")]
 struct UnknownWorkflow;
+
+#[derive(Debug, thiserror::Error)]
+#[error("too many visitors")]
+struct TooManyVisitors;
 
 /// A cached page.
 struct CachedPage {
@@ -111,7 +118,7 @@ impl Pages {
             contracts,
             first_block: first_block.into(),
             pin_lag,
-            visitors: Semaphore::new(MAX_CONCURRENT),
+            visitors: Arc::new(Semaphore::new(MAX_CONCURRENT)),
             cache: Mutex::default(),
             storage: Mutex::default(),
             directory: Directory::default(),
@@ -127,9 +134,8 @@ impl Pages {
 
     /// The network at the chain's latest block.
     async fn latest(&self) -> anyhow::Result<Network> {
-        let rpc = self.rpc.clone();
-        let chain = rpc.chain();
-        let mut block = nodes::blocks(&[(chain, rpc.clone())].into(), chain, At::Latest, &[]).await?[&chain];
+        let rpc = self.rpc.sharing(OtherUsers::Node);
+        let mut block = nodes::block(&rpc, At::Latest).await?;
         let schedule = self.network.schedule();
         let slot = schedule.slot_at_ms(block.timestamp.saturating_mul(1_000)).unwrap_or_default();
         block.rules = Rules::at(&self.network, Some(slot), self.pin_lag).with_data_fee(&rpc, block.hash).await;
@@ -155,33 +161,52 @@ impl Pages {
         })
     }
 
+    /// Reads the chain for a visitor. That has a thread of its own, so that the operator's work never waits for it.
+    async fn visit<T: Send + 'static>(
+        self: &Arc<Self>,
+        read: impl AsyncFnOnce(&Self, &Network) -> anyhow::Result<T> + Send + 'static,
+    ) -> anyhow::Result<T> {
+        let deadline = tokio::time::Instant::now() + MAX_WAIT;
+        let permit = timeout_at(deadline, self.visitors.clone().acquire_owned()).await.context(TooManyVisitors)??;
+        let pages = self.clone();
+        // The thread ends when the visitor leaves, the time is up, or the operator stops.
+        let (sender, result) = oneshot::channel();
+        let serve = async move |mut sender: oneshot::Sender<_>| {
+            let reading = async { read(&pages, &pages.latest().await?).await };
+            tokio::select! {
+                biased;
+                () = sender.closed() => {}
+                result = reading => drop(sender.send(result)),
+            }
+            drop(permit);
+        };
+        tokio::task::spawn_blocking(move || Handle::current().block_on(serve(sender)));
+        timeout_at(deadline, result).await??
+    }
+
     /// Returns a cached page, or renders one. `render` also returns the first due time on the page, in Unix seconds:
     /// after that, the page is outdated.
-    async fn cached_or_render<F: Future<Output = anyhow::Result<(String, Option<i64>)>>>(
-        &self,
+    async fn cached_or_render(
+        self: &Arc<Self>,
         key: String,
-        render: impl FnOnce() -> F,
+        render: impl AsyncFnOnce(&Self, &Network) -> anyhow::Result<(String, Option<i64>)> + Send + 'static,
     ) -> Response {
         if let Some(cached) = self.cache.lock().get(&key).filter(|cached| Instant::now() < cached.until) {
             return answer(StatusCode::OK, cached.page.clone());
         }
-        let rendering = tokio::time::timeout(MAX_WAIT, async {
-            let _permit = self.visitors.acquire().await?;
-            render().await
-        });
-        let (page, next) = match rendering.await {
-            Ok(Ok(rendered)) => rendered,
-            Ok(Err(error)) if error.is::<UnknownWorkflow>() => return not_found("This workflow does not exist."),
-            Ok(Err(error)) => {
+        let (page, next) = match self.visit(render).await {
+            Ok(rendered) => rendered,
+            Err(error) if error.is::<UnknownWorkflow>() => return not_found("This workflow does not exist."),
+            Err(error) if error.is::<TooManyVisitors>() => {
+                let body = html! { h1 { "Too busy" } p { "Too many visitors at the moment: try again soon." } };
+                return answer(StatusCode::SERVICE_UNAVAILABLE, document("Too busy", &body));
+            }
+            Err(error) => {
                 // An error may contain the URL of the operator's endpoint, which is private.
                 tracing::debug!(error = with_causes(&error), "cannot render a page for authors");
                 let body =
                     html! { h1 { "Not available" } p { "This operator cannot read the chain now: try again soon." } };
                 return answer(StatusCode::SERVICE_UNAVAILABLE, document("Not available", &body));
-            }
-            Err(_elapsed) => {
-                let body = html! { h1 { "Too busy" } p { "Too many visitors at the moment: try again soon." } };
-                return answer(StatusCode::SERVICE_UNAVAILABLE, document("Too busy", &body));
             }
         };
         let mut cache = self.cache.lock();
@@ -245,9 +270,9 @@ pub(super) async fn home(RawQuery(query): RawQuery) -> Response {
 pub(super) async fn workflow(State(shown): State<Shown>, Path(id): Path<String>) -> Response {
     let Some(pages) = &shown.pages else { return StatusCode::NOT_FOUND.into_response() };
     let Ok(id) = WorkflowId::from_str(&id) else { return not_found("A workflow's id is a number.") };
-    let render = || async {
-        let network = pages.latest().await?;
-        let page = detail::page(&network, id, &shown.recent).await;
+    let recent = shown.recent.clone();
+    let render = async move |_: &Pages, network: &Network| {
+        let page = detail::page(network, id, &recent).await;
         if page.is_err() {
             let count = network.rpc.call(network.contracts.registry, &countCall {}, network.block.hash).await?;
             anyhow::ensure!((1..=count).contains(&id), UnknownWorkflow);
@@ -263,8 +288,9 @@ pub(super) async fn account(State(shown): State<Shown>, Path(account): Path<Stri
     let Ok(account) = Address::from_str(&account) else {
         return not_found("An address is 0x and 40 hexadecimal digits.");
     };
-    let render = || async {
-        overview::page(&pages.latest().await?, account, &pages.directory, pages.vaults.as_ref(), &shown.recent).await
+    let recent = shown.recent.clone();
+    let render = async move |pages: &Pages, network: &Network| {
+        overview::page(network, account, &pages.directory, pages.vaults.as_ref(), &recent).await
     };
     pages.cached_or_render(format!("account {account}"), render).await
 }
@@ -272,14 +298,10 @@ pub(super) async fn account(State(shown): State<Shown>, Path(account): Path<Stri
 /// The next request to a wallet for an action. It is never cached: an outdated pause would reopen a revoked session.
 pub(crate) async fn action(State(shown): State<Shown>, Json(request): Json<actions::Request>) -> Response {
     let Some(pages) = &shown.pages else { return StatusCode::NOT_FOUND.into_response() };
-    let step = tokio::time::timeout(MAX_WAIT, async {
-        let _permit = pages.visitors.acquire().await?;
-        actions::next(&pages.latest().await?, &request).await
-    });
-    match step.await.unwrap_or_else(|elapsed| Err(elapsed.into())) {
+    let account = request.account.to_string();
+    match pages.visit(async move |_: &Pages, network: &Network| actions::next(network, &request).await).await {
         Ok(step) => {
             // Any request may follow a transaction, also of an action that is left unfinished.
-            let account = request.account.to_string();
             pages.cache.lock().retain(|_, cached| !cached.page.contains(&account));
             Json(step).into_response()
         }

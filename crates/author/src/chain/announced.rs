@@ -14,6 +14,7 @@ use serde_json::{Value, json};
 use crate::chain::block::{Block, Rules};
 use crate::chain::network::Network;
 use crate::chain::owners::optional;
+use crate::chain::prefetch;
 
 impl Rules {
     /// The rules for a chain whose network is not known: those of a new network.
@@ -32,7 +33,11 @@ impl Rules {
         let Some(contracts) = chain.contracts else {
             return Ok(Self::usual(rpc.chain()).with_prices(rpc, block.hash).await);
         };
-        let announcement = Announcement::at(rpc, contracts.attestation_center, block.hash).await;
+        let (announcement, _prefetched, ()) = futures::join!(
+            Announcement::at(rpc, contracts.attestation_center, block.hash),
+            Self::without_terms(rpc.chain()).with_prices(rpc, block.hash),
+            prefetch::network(rpc, &contracts, block.hash),
+        );
         if let Err(AnnouncementError::Node(cause)) = &announcement {
             anyhow::bail!("cannot read the network's rules at block {}: {cause}", block.number);
         }
@@ -137,8 +142,8 @@ fn overridden(announced: &NetworkConfig, table: &Value) -> Option<NetworkConfig>
 /// The network's slots from its contract, as a `[network]` table.
 async fn slots(rpc: &Rpc, center: Address, block: B256) -> Result<Option<Value>, RpcError> {
     let start = async |slot| rpc.call(center, &AttestationCenter::slotStartCall { slot }, block).await.map(U256::from);
-    let first: u64 = start(0).await?.saturating_to();
-    let second: u64 = start(1).await?.saturating_to();
+    let (first, second) = futures::try_join!(start(0), start(1))?;
+    let (first, second): (u64, u64) = (first.saturating_to(), second.saturating_to());
     Ok((second > first).then(|| json!({ "genesis_seconds": first, "slot_seconds": second - first })))
 }
 

@@ -36,7 +36,10 @@ pub(crate) async fn read(network: &Network) -> anyhow::Result<Changes> {
         return Ok(Changes::default());
     }
     let announcement = Announcement::at(rpc, contracts.attestation_center, block.hash).await?;
-    let mut noticed = noticed(rpc, &announcement, block.hash).await?;
+    let (mut noticed, pending) = futures::try_join!(
+        noticed(rpc, &announcement, block.hash),
+        Pending::read(rpc, contracts, block.hash, block.timestamp)
+    )?;
     let addresses = announcement.addresses();
     if let Some((chain, governance)) = addresses.l1_chain.zip(addresses.avs_governance)
         && let Some(endpoints) = chains.get(&chain).filter(|endpoints| !endpoints.rpc.is_empty())
@@ -45,7 +48,7 @@ pub(crate) async fn read(network: &Network) -> anyhow::Result<Changes> {
         // A slasher concerns operators only.
         noticed.extend(on_l1.into_iter().filter(|change| change.kind != "slasher"));
     }
-    Ok(Changes { pending: Pending::read(rpc, contracts, block.hash, block.timestamp).await?, noticed })
+    Ok(Changes { pending, noticed })
 }
 
 /// Reports contracts that are too old for this release, or else a foreign power source.

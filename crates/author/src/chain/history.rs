@@ -28,6 +28,7 @@ use crate::chain::network::Network;
 use crate::chain::nodes::{self, RpcFlag};
 use crate::chain::published::{self, Registered};
 use crate::chain::read_error::ReadError;
+use crate::chain::spent::Spent;
 use crate::chain::{block_search, holding, logs, operation_logs, publication_time, residence, spent, trigger_logs};
 
 /// Pages of events reach this far beyond `late_hours`, so that `watch` notices the events that expire.
@@ -44,8 +45,8 @@ pub(crate) struct Chains<'a> {
     pub rules: NetworkConfig,
     /// The first slot whose pin shows the block.
     pub slot: Slot,
-    /// The operations of all of its versions, oldest first.
-    pub operations: Vec<(Occurrence, Share)>,
+    /// The operations of all of its versions.
+    pub operations: Spent,
     endpoints: BTreeMap<u64, Arc<Rpc>>,
     pins: Vec<Pin>,
     /// The reverts among the latest operations, once they are needed.
@@ -91,7 +92,7 @@ impl<'a> Chains<'a> {
         let chain = network.rpc.chain();
         let slot = rules.pin_times(chain, block_rules.pin_lag).first_showing(timestamp);
         let versions = [workflow.replaces(), &[found.id]].concat();
-        let operations = spent::all_operations(network, workflow.account, &versions).await?;
+        let operations = spent::latest_operations(network, workflow.account, &versions).await?;
         Ok(Some(Self {
             network,
             workflow: Arc::new(workflow),
@@ -189,7 +190,7 @@ impl<'a> Chains<'a> {
     }
 
     fn version_operations(&self, id: WorkflowId) -> impl Iterator<Item = &(Occurrence, Share)> {
-        self.operations.iter().filter(move |(occurrence, _)| occurrence.workflow == id)
+        self.operations.latest.iter().filter(move |(occurrence, _)| occurrence.workflow == id)
     }
 }
 
@@ -231,7 +232,8 @@ impl History for Before<'_> {
     }
 
     async fn executions(&self, publication: Publication) -> Result<Executed, Unknown> {
-        let mut executed = Executed::default();
+        let count = self.chains.operations.earlier(|version, share| version == publication.id && share.makes_calls());
+        let mut executed = Executed { count, ..Executed::default() };
         let operations = self.chains.version_operations(publication.id);
         for (occurrence, share) in operations.filter(|(occurrence, _)| occurrence.slot < self.slot) {
             executed.push(Execution { slot: occurrence.slot, share: *share, success: None });
@@ -240,7 +242,7 @@ impl History for Before<'_> {
     }
 
     async fn succeeded(&self, account: Address, execution: Occurrence) -> Result<bool, Unknown> {
-        let Chains { network, workflow, rules, operations, .. } = self.chains;
+        let Chains { network, workflow, rules, operations: Spent { latest: operations, .. }, .. } = self.chains;
         let has_count = workflow.has_count();
         let for_reverts = suspending_reverts(workflow) + REVERTS;
         let older = operations.len().saturating_sub(if has_count { COUNTED.max(for_reverts) } else { for_reverts });

@@ -7,6 +7,7 @@ use ditto_evaluator::{Past as EvaluatedPast, last_chance, suspending_reverts};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_workflow::registry::due_slots::Done;
+use futures::future::OptionFuture;
 use futures::{StreamExt, TryStreamExt, stream};
 use serde::Serialize;
 
@@ -21,7 +22,7 @@ use crate::chain::published::{self, Past, Registered};
 use crate::chain::read_error::ReadError;
 use crate::chain::reverts::{self, Reverts};
 use crate::chain::session_id::SessionId;
-use crate::chain::{cost, moved, recent, spent, wallet};
+use crate::chain::{cost, moved, prefetch, recent, spent, wallet};
 use crate::model::decoder::Decoder;
 use crate::model::due;
 use crate::model::state::State;
@@ -32,8 +33,8 @@ const MAX_REVERTS: usize = ditto_workflow::registry::REVERTS;
 /// The number of latest operations that are checked for a workflow with a `count`, because reverted ones do not
 /// count.
 const COUNTED: usize = 100;
-/// The number of an account's workflows that are read at the same time.
-const CONCURRENCY: usize = 8;
+/// The number of an account's workflows that are read at the same time. Their reads share batches.
+pub(crate) const CONCURRENCY: usize = 128;
 
 /// A time at which a workflow is due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -260,8 +261,10 @@ pub(crate) async fn all(
     let _cache = Cache::open(network);
     let inspect = |publication: Publication| async move {
         let Publication { id, workflow, block, cancelled } = publication;
-        let time = recent::block(network, block).await;
-        let found = published::surrounded(network, id, workflow, cancelled, time).await?;
+        let prefetched = OptionFuture::from((!cancelled).then(|| prefetch::report(network, id, &workflow)));
+        let found = published::surrounded(network, id, workflow.clone(), cancelled);
+        let (found, time, _) = futures::join!(found, recent::block(network, block), prefetched);
+        let found = Registered { published_at: time.unwrap_or_default(), ..found? };
         let history = ExecutionHistory::read(network, &found).await?;
         anyhow::Ok((found, history))
     };
@@ -277,9 +280,10 @@ pub(crate) async fn all(
     Ok(statuses)
 }
 
-/// A workflow's executions that did not revert, in its whole history. Its status reads the results of the latest ones only.
+/// A workflow's executions that did not revert. It reads the results of the last two thousand, and its status of far fewer.
 pub(crate) async fn successes(network: &Network, status: &WorkflowStatus) -> anyhow::Result<u64> {
-    let ExecutionHistory { occurrences, elsewhere, .. } = ExecutionHistory::read(network, &status.found).await?;
+    let ExecutionHistory { occurrences, own_unlisted, other_unlisted, .. } =
+        ExecutionHistory::read(network, &status.found).await?;
     let schedule = match network.schedule {
         Some(schedule) if occurrences.len() > MAX_REVERTS => schedule,
         _ => return Ok(status.counted()),
@@ -291,7 +295,7 @@ pub(crate) async fn successes(network: &Network, status: &WorkflowStatus) -> any
     .await;
     let decoder = Decoder::default();
     let endings = occurrences.iter().map(|one| failed.ending(schedule, *one, workflow.sessionKey, &decoder).ended);
-    Ok(elsewhere.saturating_add(endings.filter(|ended| *ended != Ended::Reverted).count() as u64))
+    Ok(other_unlisted.saturating_add(own_unlisted + endings.filter(|ended| *ended != Ended::Reverted).count() as u64))
 }
 
 /// Adds the state of the account's wallet and grants to its workflows that may still run.
@@ -315,10 +319,12 @@ async fn add_wallet(network: &Network, account: Address, all: &mut [WorkflowStat
 /// The executions of a workflow, including replaced versions.
 #[derive(Debug, Default)]
 struct ExecutionHistory {
-    /// Oldest first.
+    /// The latest ones, oldest first.
     occurrences: Vec<Occurrence>,
-    /// The executions in an earlier deployment of the contracts.
-    elsewhere: u64,
+    /// The number of this version's older executions.
+    own_unlisted: u64,
+    /// The same for other versions, and for an earlier deployment of the contracts.
+    other_unlisted: u64,
     uncounted: Uncounted,
     /// The further operations of the runs that began in these slots.
     continued: BTreeMap<Slot, Vec<Occurrence>>,
@@ -336,8 +342,16 @@ impl ExecutionHistory {
         let options = found.options();
         let mut versions = options.replaces;
         versions.push(found.id);
-        let all = spent::all_operations(network, found.workflow.account, &versions).await?;
-        let mut history = Self { elsewhere: options.earlier.count, ..Self::default() };
+        let spent = spent::latest_operations(network, found.workflow.account, &versions).await?;
+        let mut history = Self {
+            own_unlisted: spent.earlier(|version, share| version == found.id && share.makes_calls()),
+            other_unlisted: spent
+                .earlier(|version, share| version != found.id && share.makes_calls())
+                .saturating_add(options.earlier.count),
+            uncounted: Uncounted { count: spent.earlier(|_, share| share == Share::Discarded), last: None },
+            ..Self::default()
+        };
+        let all = spent.latest;
         let mut continues_run = false;
         for (occurrence, share) in &all {
             if share.makes_calls() {
@@ -450,8 +464,9 @@ fn evaluate(
         cost::run_cost(&found.tipped(&network.block), cost::LEAST_CALL_GAS, &[], paymaster.as_ref())
     });
     let own = |execution: &Execution| execution.workflow == found.id;
-    let executed = history.occurrences.iter().filter(|occurrence| occurrence.workflow == found.id).count() as u64;
-    let executed_earlier = history.occurrences.len() as u64 - executed + history.elsewhere;
+    let own_listed = history.occurrences.iter().filter(|occurrence| occurrence.workflow == found.id).count() as u64;
+    let executed = own_listed + history.own_unlisted;
+    let executed_earlier = history.other_unlisted.saturating_add(history.occurrences.len() as u64 - own_listed);
     let mut past = past(found.id, executed, executed_earlier, &latest);
     let reverts = history.reverts(network, &found, &latest, &continued);
     past.rests = reverts.in_a_row >= suspending_reverts(&found.for_operators());

@@ -99,14 +99,23 @@ impl NetworkFlags {
         if table.rpc.is_empty() {
             bail!("there is no endpoint for chain {chain}: give `--node-url URL`");
         }
-        let rpc = Arc::new(nodes::client(chain, &table)?);
-        let found = rpc.chain_id().await;
+        let rpc = nodes::client(chain, &table)?;
+        let (found, block) = futures::join!(rpc.chain_id(), nodes::block(&rpc, At::Latest));
         let found = found.context("the endpoint cannot be reached; name another one with `--node-url`")?;
         if found != chain {
             bail!("the endpoint is on chain {found}, the network's workflows execute on chain {chain}");
         }
-        let mut block = nodes::blocks(&[(chain, rpc.clone())].into(), chain, At::Latest, &[]).await?[&chain];
-        block.rules = Rules::read(&rpc, &table, &json!(settings.network), &block).await?;
+        let mut block = block?;
+        let head = (block.number, block.hash).into();
+        let configured = json!(settings.network);
+        let (rules, first_block, _prefetched) = futures::join!(
+            Rules::read(&rpc, &table, &configured, &block),
+            ditto_chain::first_block(&rpc, &contracts, settings.registry_first_block, head),
+            rpc.log_anchor(block.number),
+        );
+        block.rules = rules?;
+        // If the deployment cannot be found, searches begin at the configured block.
+        let first_block = first_block.unwrap_or(settings.registry_first_block);
         let schedule = settings
             .network
             .map(|slots| SlotSchedule { genesis_seconds: slots.genesis_seconds, slot_seconds: slots.slot_seconds });
@@ -114,12 +123,7 @@ impl NetworkFlags {
         let others = settings.chains.into_iter().filter(|(id, _)| *id != chain);
         let others = others.filter_map(|(id, table)| Some((id, serde_json::from_value::<ChainConfig>(table).ok()?)));
         let chains = others.chain([(chain, table)]).collect();
-        let first_block = settings.registry_first_block;
         let account = settings.account.or_else(|| self.account_on(chain, contracts));
-        // If the deployment cannot be found, searches begin at the configured block.
-        let first_block = ditto_chain::first_block(&rpc, &contracts, first_block, (block.number, block.hash).into())
-            .await
-            .unwrap_or(first_block);
         Ok(Network { rpc, contracts, schedule, first_block, block, chains, account, flags, operator: None })
     }
 

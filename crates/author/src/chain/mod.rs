@@ -8,6 +8,8 @@ pub(crate) mod block_override;
 mod block_search;
 pub(crate) mod cache;
 pub(crate) mod chosen;
+#[cfg(not(target_family = "wasm"))]
+mod clients;
 pub(crate) mod cost;
 pub(crate) mod curated_calls;
 pub(crate) mod curators;
@@ -42,6 +44,7 @@ pub(crate) mod outdated;
 pub(crate) mod owed;
 pub(crate) mod owners;
 pub(crate) mod permissions;
+pub(crate) mod prefetch;
 pub(crate) mod pruning;
 pub(crate) mod publication_time;
 pub(crate) mod published;

@@ -24,8 +24,16 @@ pub(crate) struct RpcFlag {
     url: String,
 }
 
-pub(super) fn client(chain: u64, config: &ChainConfig) -> Result<Rpc, RpcConfigError> {
-    Rpc::new(chain, &ChainConfig { limits: for_commands(config.limits), ..config.clone() })
+/// The client for these endpoints. A command gets the same one each time, so that all its steps share what it has read.
+pub(super) fn client(chain: u64, config: &ChainConfig) -> Result<Arc<Rpc>, RpcConfigError> {
+    let mut config = ChainConfig { limits: for_commands(config.limits), ..config.clone() };
+    // For traces of calls that fail.
+    config.evm.calls = CallsAt::Auto;
+    cfg_select! {
+        // The package's host caches and batches the requests.
+        target_family = "wasm" => Rpc::new(chain, &config).map(Arc::new),
+        _ => crate::chain::clients::shared(chain, config),
+    }
 }
 
 /// The limits for a command. Unlike a node, it has no slot's deadline, so it waits longer at a rate limit.
@@ -49,7 +57,7 @@ pub(crate) fn source_client(chains: &BTreeMap<u64, ChainConfig>, flags: &[RpcFla
         Some(flag) => ChainConfig::new(vec![flag.url.as_str().into()]),
         None => chains.get(&chain).filter(|config| !config.rpc.is_empty())?.clone(),
     };
-    client(chain, &config).ok().map(Arc::new)
+    client(chain, &config).ok()
 }
 
 /// The number of a chain's last finalized block.
@@ -176,10 +184,7 @@ pub(crate) async fn connect(manifest: &Manifest) -> anyhow::Result<BTreeMap<u64,
             let flag = if *id == target { "--rpc URL".to_owned() } else { format!("--rpc {id}=URL") };
             bail!("there is no endpoint for chain {id}: give `{flag}`, or set `rpc` in [chains.{id}] of workflow.toml");
         }
-        // For traces of calls that fail.
-        let mut chain = chain.clone();
-        chain.evm.calls = CallsAt::Auto;
-        let rpc = Arc::new(client(*id, &chain)?);
+        let rpc = client(*id, chain)?;
         let found = rpc.chain_id().await.with_context(|| {
             let flag = if *id == target { "--rpc URL".to_owned() } else { format!("--rpc {id}=URL") };
             format!("chain {id} cannot be reached; name another endpoint with `{flag}`")

@@ -46,18 +46,20 @@ impl Permissions {
         let request = limitsOfCall { account: session.account, sessionKey: session.session_key };
         let limits = rpc.call(module, &request, block.hash).await?;
         let charges_reverts = async {
-            Ok(onchain::has_daily_budget(&limits) && daily_budgets::contract(rpc, module, block.hash).await?.is_none())
+            Ok::<_, RpcError>(
+                onchain::has_daily_budget(&limits) && daily_budgets::contract(rpc, module, block.hash).await?.is_none(),
+            )
         };
         let today = numbering::spent_today(rpc, module, block, session, limits.budgets.len());
-        let (today, charges_reverts) = futures::try_join!(today, charges_reverts)?;
         let mut tokens: Vec<Address> = Vec::new();
         for rule in &limits.rules {
             let words = rule.arguments.iter().map(|argument| argument.number).chain([rule.amountArgument]);
             tokens.extend(words.filter_map(|word| token(rule, word, &decoder)));
         }
         decoder.units = Units::on(rpc.chain());
-        decoder.units.learn(rpc, block.hash, tokens).await;
-        Ok(Self { limits, today, charges_reverts, decoder })
+        let (today, charges_reverts, ()) =
+            futures::join!(today, charges_reverts, decoder.units.learn(rpc, block.hash, tokens));
+        Ok(Self { today: today?, charges_reverts: charges_reverts?, limits, decoder })
     }
 
     /// Why the module would refuse an operation with these calls and this prefund.

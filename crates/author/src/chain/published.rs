@@ -68,16 +68,20 @@ pub(crate) struct Past {
 /// # Errors
 /// When there is no workflow with this number, or the endpoint does not respond.
 pub(crate) async fn find(network: &Network, id: WorkflowId) -> anyhow::Result<Registered> {
-    let found = read(network, id).await?;
+    let (found, published_at) = futures::join!(read(network, id), exact(network, id));
     // Zero stands for an unknown time.
-    let published_at = exact(network, id).await.unwrap_or_default();
-    Ok(Registered { published_at, ..found })
+    Ok(Registered { published_at: published_at.unwrap_or_default(), ..found? })
 }
 
 /// As [`find`], without its time of publication, which takes a search of logs.
 pub(crate) async fn read(network: &Network, id: WorkflowId) -> anyhow::Result<Registered> {
     let Network { rpc, contracts, block, .. } = network;
-    let workflow = match rpc.call(contracts.registry, &WorkflowRegistry::workflowOfCall { id }, block.hash).await {
+    let calls = (WorkflowRegistry::workflowOfCall { id }, WorkflowRegistry::isCancelledCall { id });
+    let (workflow, cancelled) = futures::join!(
+        rpc.call(contracts.registry, &calls.0, block.hash),
+        rpc.call(contracts.registry, &calls.1, block.hash)
+    );
+    let workflow = match workflow {
         Ok(workflow) => workflow,
         Err(RpcError::Reverted(_)) => {
             let count = rpc.call(contracts.registry, &WorkflowRegistry::countCall {}, block.hash).await.unwrap_or(0);
@@ -85,8 +89,7 @@ pub(crate) async fn read(network: &Network, id: WorkflowId) -> anyhow::Result<Re
         }
         Err(error) => return Err(error).context("the registry does not answer"),
     };
-    let cancelled = rpc.call(contracts.registry, &WorkflowRegistry::isCancelledCall { id }, block.hash).await?;
-    surrounded(network, id, workflow, cancelled, None).await
+    surrounded(network, id, workflow, cancelled?).await
 }
 
 /// When a workflow was published, in Unix seconds, however long ago. If the endpoint does not show that, the time at
@@ -124,13 +127,16 @@ pub(crate) async fn surrounded(
     id: WorkflowId,
     workflow: WorkflowRegistry::Workflow,
     cancelled: bool,
-    published_at: Option<u64>,
 ) -> anyhow::Result<Registered> {
     let Network { rpc, contracts, block, .. } = network;
     let account = workflow.account;
     let session_key = workflow.sessionKey;
     let request = DittoValidatorModule::sessionOfCall { account, sessionKey: session_key };
-    let session = match rpc.call(contracts.validator_module, &request, block.hash).await {
+    let (session, funds) = futures::join!(
+        rpc.call(contracts.validator_module, &request, block.hash),
+        cost::funds(rpc, contracts.entry_point, block.hash, account)
+    );
+    let session = match session {
         Ok(session) => Some(session),
         Err(RpcError::Reverted(_)) => None,
         Err(error) => return Err(error.into()),
@@ -139,10 +145,9 @@ pub(crate) async fn surrounded(
         Some(session) => policy_of(network, session.policyHash).await?,
         None => None,
     };
-    let (deposit, balance) = cost::funds(rpc, contracts.entry_point, block.hash, account).await?;
-    let published_at = published_at.unwrap_or_default();
+    let (deposit, balance) = funds?;
     let mut found =
-        Registered { id, workflow, cancelled, published_at, session, policy, deposit, balance, paymaster: None };
+        Registered { id, workflow, cancelled, published_at: 0, session, policy, deposit, balance, paymaster: None };
     if let Some(named) = found.options().paymaster {
         found.paymaster = Some(Sponsor::read(rpc, contracts.entry_point, block.hash, named.address).await?);
     }

@@ -7,7 +7,7 @@ use clap::Args;
 use ditto_host::terminal::{DIM, GOOD};
 use serde_json::json;
 
-use crate::lint::compile::build;
+use crate::dry_run::compile::build;
 use crate::model::manifest::Form;
 use crate::model::project::Project;
 use crate::model::units::{bytes, counted};

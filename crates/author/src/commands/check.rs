@@ -12,10 +12,10 @@ use ditto_sandbox_api::outcome::Outcome;
 use serde::Serialize;
 
 use crate::chain::run_report;
+use crate::dry_run::compile::build;
 use crate::dry_run::explain::{Facts, explain};
 use crate::dry_run::runner::Runner;
 use crate::dry_run::{ScriptRunner, policy_check};
-use crate::lint::compile::build;
 use crate::lint::typecheck::{self, Types};
 use crate::lint::{self, Hazard, Severity, sample};
 use crate::model::decoder::Decoder;

@@ -17,11 +17,13 @@ use std::path::Path;
 
 use alloy::primitives::{Address, B256, U256};
 use anyhow::{Context, bail, ensure};
+use ditto_chain::LATEST;
 use ditto_host::Untrusted;
+use futures::{StreamExt, TryStreamExt, stream};
 
 use crate::chain::block;
 use crate::chain::items::{Item, Ledger, Operation, Outcome, Run, Stage, receipts};
-use crate::chain::moved::Payment;
+use crate::chain::moved::{Moved, Payment};
 use crate::chain::network::Network;
 use crate::chain::owners::optional;
 use crate::model::decoder::Decoder;
@@ -117,8 +119,13 @@ pub(crate) async fn write(
         export.missing.insert("some runs or outcomes");
     }
     export.read_owner_bookings().await;
+    let mut moved = receipts::read_all(network, ledger).await.into_iter();
     for run in &ledger.runs {
-        export.add_run(run).await;
+        for (operation, moved) in run.operations.iter().zip(&mut moved) {
+            // The file is still useful without an operation's amounts, and says what it lacks.
+            export.add_operation(run, operation, moved.ok());
+        }
+        export.add_unhandled(run);
     }
     let Export { mut rows, missing, .. } = export;
     rows.extend(losses.given_up.iter().flat_map(rows_of_events));
@@ -146,10 +153,7 @@ impl Export<'_> {
         }
     }
 
-    async fn add_run(&mut self, run: &Run) {
-        for operation in &run.operations {
-            self.add_operation(run, operation).await;
-        }
+    fn add_unhandled(&mut self, run: &Run) {
         for item in run.items.iter().filter(|item| item.operation.is_none()) {
             self.rows.push(self.row(run, item));
         }
@@ -162,16 +166,15 @@ impl Export<'_> {
         }
     }
 
-    async fn add_operation(&mut self, run: &Run, operation: &Operation) {
+    fn add_operation(&mut self, run: &Run, operation: &Operation, moved: Option<Moved>) {
         let executed = Vec::from_iter(run.items.iter().filter(|item| item.is_executed_by(operation)));
         let mut paid = receipts::Attributed::default();
         if executed.iter().any(|item| item.calls.is_empty()) {
             let confirmed = executed.iter().filter(|item| item.outcome == Outcome::Executed);
             let keys = Vec::from_iter(confirmed.map(|item| &item.key));
-            match receipts::operation_payments(self.network, self.ledger.nonces, operation, &keys).await {
-                Ok(found) => paid = found,
-                // The file is still useful without them, and says what it lacks.
-                Err(_) => {
+            match moved {
+                Some(moved) => paid = receipts::attributed(&keys, moved.payments),
+                None => {
                     self.missing.insert("some amounts");
                 }
             }
@@ -247,27 +250,34 @@ fn open_rows(run: &RunSummary) -> Vec<Row> {
     rows
 }
 
+/// The decimals of each token in the rows. They are read at the latest block, because the endpoint may have dropped the
+/// state of the command's block during a long export.
+async fn read_decimals(network: &Network, rows: &[Row]) -> anyhow::Result<BTreeMap<Option<Address>, u8>> {
+    let read = async |token| {
+        let decimals = optional(network.rpc.view(token, &decimalsCall {}, LATEST).await)?;
+        anyhow::Ok((Some(token), decimals.unwrap_or_default()))
+    };
+    let tokens = BTreeSet::from_iter(rows.iter().filter_map(|row| row.payment?.token));
+    let mut decimals = BTreeMap::from_iter(futures::future::try_join_all(tokens.into_iter().map(read)).await?);
+    decimals.insert(None, ETHER_DECIMALS);
+    Ok(decimals)
+}
+
+/// The Unix time of each block in the rows.
+async fn read_times(network: &Network, rows: &[Row]) -> anyhow::Result<BTreeMap<u64, u64>> {
+    let read = async |block| {
+        let time = block::timestamp(&network.rpc, block).await;
+        Ok((block, time.with_context(|| format!("the endpoint does not return block {block}"))?))
+    };
+    let blocks = BTreeSet::from_iter(rows.iter().filter_map(|row| Some(row.booking?.block)));
+    stream::iter(blocks).map(read).buffered(receipts::CONCURRENCY).try_collect().await
+}
+
 async fn encode(network: &Network, rows: Vec<Row>) -> anyhow::Result<Vec<u8>> {
-    let Network { rpc, block, .. } = network;
+    let (decimals, times) = futures::try_join!(read_decimals(network, &rows), read_times(network, &rows))?;
     let mut file = csv::Writer::from_writer(BYTE_ORDER_MARK.as_bytes().to_vec());
     file.write_record(COLUMNS)?;
-    let mut decimals = BTreeMap::from([(None, ETHER_DECIMALS)]);
-    let mut times = BTreeMap::new();
     for Row { due, key, outcome, reason, payment, booking } in rows {
-        if let Some(token) = payment.and_then(|payment| payment.token)
-            && let Entry::Vacant(entry) = decimals.entry(Some(token))
-        {
-            entry.insert(optional(rpc.call(token, &decimalsCall {}, block.hash).await)?.unwrap_or_default());
-        }
-        if let Some(Booking { block, .. }) = booking
-            && let Entry::Vacant(entry) = times.entry(block)
-        {
-            entry.insert(
-                block::timestamp(rpc, block)
-                    .await
-                    .with_context(|| format!("the endpoint does not return block {block}"))?,
-            );
-        }
         let cells: [Option<String>; COLUMNS.len()] = [
             due.map(timestamp),
             Some(Untrusted(key).csv()),

@@ -37,6 +37,9 @@ use crate::model::outcome::Attempt;
 use crate::model::project::Project;
 use crate::model::restored::{policy, text_or_calls};
 
+/// Dry runs take turns, because each has a sandbox of its own, and a script has a time limit.
+static RUNNING: futures::lock::Mutex<()> = futures::lock::Mutex::new(());
+
 /// [`dry_run`] with the signature that assessments need.
 pub(crate) fn for_assessment(run: ScriptRun<'_>) -> BoxFuture<'_, anyhow::Result<ScriptResult>> {
     Box::pin(dry_run(run))
@@ -71,6 +74,7 @@ pub(crate) async fn dry_run_with_policy(
     run: ScriptRun<'_>,
     followed: Option<FollowedPolicy>,
 ) -> anyhow::Result<ScriptResult> {
+    let _turn = RUNNING.lock().await;
     let ScriptRun { network, nodes, found, code, slot, owed } = run;
     let mut project = project(network, found, code)?;
     project.manifest.followed_policy = followed;

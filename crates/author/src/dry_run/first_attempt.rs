@@ -215,7 +215,7 @@ impl Version<'_> {
     /// Whether a slot's pin does not show the last operation yet. Operators wait for that.
     async fn is_in_flight(self, slot: Slot, pin: Block) -> anyhow::Result<bool> {
         let Chains { network, workflow, rules, operations, .. } = self.chains;
-        let Some((last, share)) = operations.last() else { return Ok(false) };
+        let Some((last, share)) = operations.latest.last() else { return Ok(false) };
         if !workflow.is_serial() || slot >= last.slot + rules.attempt_every_in(last.slot) {
             return Ok(false);
         }

@@ -6,6 +6,7 @@
 pub(crate) mod attempt;
 mod bad_address;
 pub(crate) mod calls;
+pub(crate) mod compile;
 pub(crate) mod evaluation;
 pub(crate) mod expected;
 pub(crate) mod explain;

@@ -9,7 +9,6 @@
 pub(crate) mod approvals;
 pub(crate) mod chain;
 pub(crate) mod code;
-pub(crate) mod compile;
 pub(crate) mod echo;
 pub(crate) mod events;
 mod first_event;

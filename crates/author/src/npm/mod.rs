@@ -11,7 +11,6 @@ mod list;
 mod manifest;
 mod owner;
 mod planned;
-mod prefetch;
 mod publish;
 mod wording;
 

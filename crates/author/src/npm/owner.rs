@@ -10,7 +10,6 @@ use serde::Deserialize;
 
 use super::description::Description;
 use super::planned::Planned;
-use super::prefetch;
 use crate::chain::account::NewAccount;
 use crate::chain::network::{self, Network};
 use crate::chain::published::{self, Registered};
@@ -20,7 +19,7 @@ use crate::model::amount::Amount;
 use crate::model::manifest::ManifestError;
 use crate::model::units::date;
 use crate::send::closing::{self, Closing};
-use crate::send::{onchain, stopping};
+use crate::send::{onchain, prefetch, stopping};
 
 #[derive(Deserialize)]
 pub(super) struct Creation {

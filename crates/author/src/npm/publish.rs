@@ -11,7 +11,6 @@ use serde_json::{Value, json};
 
 use super::description::Description;
 use super::planned::{Planned, Transaction};
-use super::prefetch;
 use crate::chain::block::Block;
 use crate::chain::headroom::GasFunds;
 use crate::chain::holding::{self, Holding};
@@ -35,7 +34,7 @@ use crate::send::checks::{self, Existing};
 use crate::send::onchain::Lookup;
 use crate::send::plan::{self, Choices, Inputs, Plan};
 use crate::send::preparation::{AccountState, Review};
-use crate::send::{gas_limit, risks};
+use crate::send::{gas_limit, prefetch, risks};
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]

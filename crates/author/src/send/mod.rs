@@ -24,6 +24,7 @@ pub(crate) mod owner;
 pub(crate) mod permits;
 pub(crate) mod plan;
 mod planned_status;
+pub(crate) mod prefetch;
 pub(crate) mod preparation;
 mod preview;
 pub(crate) mod replaced;

@@ -122,7 +122,7 @@ pub(crate) async fn read(network: &Network, lookup: &Lookup) -> anyhow::Result<O
 
 /// Reads the session, policy and funds of a publication.
 pub(crate) async fn with_session(network: &Network, publication: &Publication) -> anyhow::Result<Registered> {
-    surrounded(network, publication.id, publication.workflow.clone(), publication.cancelled, None).await
+    surrounded(network, publication.id, publication.workflow.clone(), publication.cancelled).await
 }
 
 fn unless_reverted<T>(answer: Result<T, RpcError>) -> anyhow::Result<Option<T>> {

@@ -21,9 +21,9 @@ use crate::chain::nodes::{self, At};
 use crate::chain::open_grants::{self, OpenGrant};
 use crate::chain::wallet::{self, Wallet};
 use crate::chain::{following, pruning, rehearsal, support};
+use crate::dry_run::compile::build;
 use crate::dry_run::{ScriptRunner, attempt, expected};
 use crate::lint;
-use crate::lint::compile::build;
 use crate::model::decoder::Decoder;
 use crate::model::limits;
 use crate::model::manifest::{Form, Manifest};
@@ -37,7 +37,7 @@ use crate::send::permits::{PermitInputs, Permits};
 use crate::send::plan::{self, Choices, Count, FirstRun, Inputs, Plan};
 use crate::send::preview::Preview;
 use crate::send::steps::Steps;
-use crate::send::{network_override, operation, owner, planned_status};
+use crate::send::{network_override, operation, owner, planned_status, prefetch};
 use crate::system::PROGRAM;
 
 /// The key that signs the account's operation, and the one that sends the transactions.
@@ -116,18 +116,24 @@ impl Prepared {
             .transpose()?;
         let (rpc, block) = connect_target(&project.manifest).await?;
         let mut network = network(&project, &rpc, contracts, block);
-        support::require(&network).await?;
+        let head = (block.number, block.hash).into();
+        let (supported, first_block, _prefetched) = futures::join!(
+            support::require(&network),
+            ditto_chain::first_block(&rpc, &contracts, network.first_block, head),
+            rpc.log_anchor(block.number),
+        );
+        supported?;
         let followed = following::fill(&mut project, &rpc, &contracts, &block).await?;
         let with_all_chains = project.clone();
-        let first_block =
-            ditto_chain::first_block(&rpc, &contracts, network.first_block, (block.number, block.hash).into());
         // If the search fails, logs are read from the manifest's first block.
-        network.first_block = first_block.await.unwrap_or(network.first_block);
+        network.first_block = first_block.unwrap_or(network.first_block);
         if let Some(file) = &options.network {
             network.flags = format!(" --network {}", file.display());
         }
         let _cache = Cache::open(&network);
-        let mut warnings = mistakes(&mut project, &network).await?;
+        let (warnings, ()) =
+            futures::join!(mistakes(&mut project, &network), prefetch_plan(&with_all_chains, &network));
+        let mut warnings = warnings?;
         let manifest = &project.manifest;
         let wallet = read_wallet(&project, &network, owner.as_ref(), options).await?;
         let code = build(&project)?.code;
@@ -291,6 +297,15 @@ async fn connect_target(manifest: &Manifest) -> anyhow::Result<(Arc<Rpc>, Block)
     let mut block = nodes::blocks(&[(target, rpc.clone())].into(), target, At::Latest, &[]).await?[&target];
     block.rules = Rules::read(&rpc, &manifest.chains[&target], &json!(manifest.network), &block).await?;
     Ok((rpc, block))
+}
+
+/// A project that cannot be built has nothing to prefetch, and the plan reports why.
+async fn prefetch_plan(project: &Project, network: &Network) {
+    let manifest = &project.manifest;
+    let Ok(wanted) = plan::wanted(manifest, project.code_bytes().to_vec(), None, Wallet::default()) else { return };
+    let mut reads = prefetch::publication(network, manifest, wanted.lookup());
+    reads.push(prefetch::read(pruning::warning(network)));
+    futures::future::join_all(reads).await;
 }
 
 /// When the plan will execute.

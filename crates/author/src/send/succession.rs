@@ -194,7 +194,7 @@ pub(crate) async fn unexpired_since(network: &Network, old: &Publication) -> any
     }
     let expired = |success| chains.now().expired(&workflow, &Past { success, ..Past::default() }, network.rpc.chain());
     // Usually it makes no difference which operation succeeded last.
-    let last = chains.operations.last().map(|(occurrence, _)| occurrence.slot);
+    let last = chains.operations.latest.last().map(|(occurrence, _)| occurrence.slot);
     if expired(last) == expired(None) {
         return Ok(Some(expired(last)));
     }

@@ -36,7 +36,6 @@ pub(crate) async fn warnings(
     names: &LocalNames,
 ) -> Vec<(u64, Diagnostic)> {
     let parties = parties_of_calls(&wanted.code);
-    let mut messages = Vec::new();
     let candidates = others.iter().rev().filter_map(|other| {
         let same_code = other.workflow.codeHash == wanted.code_hash;
         // Whether different scripts do the same cannot be decided. For declared calls it can.
@@ -49,19 +48,16 @@ pub(crate) async fn warnings(
         };
         Some((other, same_code, how))
     });
-    for (other, same_code, how) in candidates.take(MAX_CANDIDATES) {
+    let warning = async |(other, same_code, how)| {
         // `list` reports workflows that cannot be read.
-        let Ok(found) = onchain::with_session(network, other).await else {
-            continue;
-        };
+        let found = onchain::with_session(network, other).await.ok()?;
         // Code that cannot be read has no declared calls to compare.
         let is_alike =
             same_code || parties_of_calls(&published::code(network, &found).await.unwrap_or_default()) == parties;
-        if is_alike && inspect::may_run(network, &found).await {
-            messages.push((other.id, describe(network, names, &found, how)));
-        }
-    }
-    messages
+        (is_alike && inspect::may_run(network, &found).await).then(|| (found.id, describe(network, names, &found, how)))
+    };
+    let warnings = futures::future::join_all(candidates.take(MAX_CANDIDATES).map(warning)).await;
+    warnings.into_iter().flatten().collect()
 }
 
 /// The similarity of the same code with these arguments.

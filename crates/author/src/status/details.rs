@@ -9,7 +9,7 @@ use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published::{self, Registered};
-use crate::chain::{inspect, operator, outdated};
+use crate::chain::{inspect, operator, outdated, prefetch};
 use crate::dry_run::attempt;
 use crate::dry_run::script_run::{ScriptResult, ScriptRun};
 use crate::model::decoder::Decoder;
@@ -41,12 +41,11 @@ impl Details {
         operator: operator::Report,
     ) -> anyhow::Result<Self> {
         let Scope { network, nodes, script, .. } = *scope;
-        let found = published::find(network, id).await?;
-        let (code, mut follows, congestion) = futures::join!(
-            published::code(network, &found),
-            Following::of_workflow(network, &found),
-            read_congestion(network)
-        );
+        let (found, congestion, ()) =
+            futures::join!(published::find(network, id), read_congestion(network), prefetch::report_by_id(network, id));
+        let found = found?;
+        let (code, mut follows) =
+            futures::join!(published::code(network, &found), Following::of_workflow(network, &found));
         let mut decoder = scope.decoder.clone();
         if let Some(text) = code.as_ref().ok().and_then(|code| std::str::from_utf8(code).ok()) {
             decoder.learn_code(text);

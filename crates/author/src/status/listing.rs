@@ -20,8 +20,6 @@ use crate::status::{Finding, Memory, Report, Scope};
 pub(crate) const SHOWN_AFTER_END: u64 = 86_400;
 /// The same if it has skipped or given up work. Its last run may wait for a week before it does that.
 const SHOWN_AFTER_LOSS: u64 = 30 * SHOWN_AFTER_END;
-/// The number of workflows that are checked at the same time, unless their scripts run.
-const CONCURRENCY: usize = 8;
 
 impl Report {
     /// When it ended by itself, in Unix seconds, if that is known.
@@ -75,7 +73,7 @@ pub(crate) async fn reports(
         Report::read(scope, status, operator::Report { runs, ..Default::default() }, &mut Memory::default()).await
     };
     let reports = Vec::from_iter(statuses.into_iter().map(report));
-    Ok(stream::iter(reports).buffered(if scope.script.is_some() { 1 } else { CONCURRENCY }).collect().await)
+    Ok(stream::iter(reports).buffered(inspect::CONCURRENCY).collect().await)
 }
 
 /// The ended workflows whose sessions stay open although nothing needs them: for each session the latest.

@@ -25,6 +25,7 @@ use crate::endpoint::{Endpoint, EndpointSettings, Fault, Sending, batches, exclu
 use crate::evm::mirror::Mirror;
 use crate::evm::{Evm, OwnCalls};
 use crate::rpc::arrivals::Arrivals;
+use crate::rpc::sharing::{OtherUsers, Sharing};
 use crate::wire::behind::{is_behind, lag_pauses};
 use crate::wire::headers::Headers;
 use crate::wire::jsonrpc::{Reply, block_hash};
@@ -63,6 +64,8 @@ pub struct Rpc {
     pub(crate) evm: Option<Arc<Evm>>,
     /// Runs the queries of mirrors. Simulated chains deliver only the state that those watch.
     mirrored: Arc<Evm>,
+    /// Set for a client that [`Self::sharing`] has made.
+    pub(super) sharing: Option<Sharing>,
 }
 
 /// What one endpoint's reply means for its request.
@@ -194,6 +197,27 @@ impl Rpc {
             block_logs: BlockLogs::default(),
             readings: Arrivals::default(),
             head_in_doubt: Default::default(),
+            sharing: None,
+        })
+    }
+
+    /// A client of the same endpoints whose reads share batches and answers. It is for reports, and never decides a run.
+    #[must_use]
+    pub fn sharing(&self, others: OtherUsers) -> Arc<Self> {
+        Arc::new_cyclic(|rpc| Self {
+            endpoints: RwLock::new(self.endpoints()),
+            agreed: Default::default(),
+            mock_transport: self.mock_transport.clone(),
+            headers: self.headers.clone(),
+            block_proofs: self.block_proofs.clone(),
+            block_logs: BlockLogs::default(),
+            readings: Arrivals::default(),
+            head_in_doubt: Default::default(),
+            testing_logs: Default::default(),
+            evm: self.evm.clone(),
+            mirrored: self.mirrored.clone(),
+            sharing: Some(Sharing::new(rpc.clone(), others)),
+            ..*self
         })
     }
 
@@ -240,6 +264,14 @@ impl Rpc {
 
     /// Sends many requests; the answers are in the same order.
     pub async fn ask_all(&self, requests: Vec<Request>) -> Vec<Answer> {
+        match &self.sharing {
+            Some(sharing) => Box::pin(sharing.ask_all(self, requests)).await,
+            None => self.send_all(&requests).await,
+        }
+    }
+
+    /// As [`Self::ask_all`], without waiting for other reads.
+    pub(super) async fn send_all(&self, requests: &[Request]) -> Vec<Answer> {
         let own = futures::future::join_all(requests.iter().map(|request| self.answer(request))).await;
         let asked: Vec<&Request> =
             requests.iter().zip(&own).filter(|(_, own)| own.is_none()).map(|(request, _)| request).collect();

@@ -15,5 +15,6 @@ cfg_select! {
         pub(crate) mod endpoints;
         pub(crate) mod gathering;
         pub(crate) mod priority_queues;
+        pub(crate) mod sharing;
     }
 }

@@ -32,21 +32,6 @@ pub fn write_new(path: &Path, content: &[u8]) -> Result<(), FileError> {
     aside(path, content, |aside| fs::hard_link(aside, path))
 }
 
-/// Like [`write_new`], but calls `ready` after the content is on the disk, and names the file only if that
-/// succeeds.
-///
-/// # Errors
-/// When the path exists, cannot be written, or `ready` fails.
-pub fn write_new_when(path: &Path, content: &[u8], ready: impl FnOnce() -> io::Result<()>) -> Result<(), FileError> {
-    if path.exists() {
-        return Err(FileError::Exists(path.to_owned()));
-    }
-    aside(path, content, |aside| {
-        ready()?;
-        fs::hard_link(aside, path)
-    })
-}
-
 /// Replaces a file atomically: at every moment it holds the old content or the new.
 ///
 /// # Errors

@@ -27,7 +27,7 @@ mod web3;
 use std::fmt;
 
 #[cfg(not(target_family = "wasm"))]
-pub use file::{FileError, replace, write_new, write_new_when};
+pub use file::{FileError, replace, write_new};
 pub use kdf::Cost;
 pub use password::{Password, PasswordError, PasswordSource};
 use serde::Deserialize;

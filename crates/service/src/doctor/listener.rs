@@ -47,7 +47,7 @@ impl Listener {
                 );
                 let fix =
                     "Give each node its own ports. If it is this service with an earlier configuration, restart it.";
-                findings.fail(ports::SECTION, "telemetry.listen", detail, fix);
+                findings.fail(super::service::SECTION, "telemetry.listen", detail, fix);
                 ports::examine_p2p(findings, p2p, false, None).await;
             }
             status => ports::examine(findings, service, self.at, p2p, status, node_works).await,

@@ -9,10 +9,9 @@ use ditto_telemetry::status::Status;
 
 use super::finding::Findings;
 use super::holder::{Holder, Protocol, is_shared};
+use super::service::SECTION;
 pub use super::service::{NOT_IN_THE_SET, SIGNS_SOON};
 use crate::top::fetch;
-
-pub(super) const SECTION: &str = "ports";
 
 /// `running`: the status of the service that answers at `at`, its `telemetry.listen`. `node_works`: whether the target
 /// chain can be read and has new blocks, without which a service does not get far.

@@ -5,7 +5,6 @@ use ditto_telemetry::status::Status;
 use serde::Deserialize;
 
 use super::finding::Findings;
-use super::ports::SECTION;
 
 /// A start takes seconds unless it waits for something, and then another check fails.
 const START_SECONDS: u64 = 60;
@@ -13,6 +12,8 @@ const START_SECONDS: u64 = 60;
 pub const NOT_IN_THE_SET: &str = "not in the operator set yet";
 /// The beginning of the reason why an operator signs nothing just after its start.
 pub const SIGNS_SOON: &str = "nothing is signed before slot";
+/// The running service is reported with its ports.
+pub(super) const SECTION: &str = "ports";
 
 /// `node_works`: whether the target chain can be read and has new blocks. If not, the section "chains" has the failure,
 /// and its consequences are skipped here.

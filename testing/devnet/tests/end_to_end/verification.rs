@@ -62,6 +62,7 @@ async fn a_lying_quorum_is_reported_with_its_signers() {
     while !metrics().await.contains(moved) || metrics().await.contains("ditto_verifier_block 0\n") {
         tokio::time::sleep(std::time::Duration::from_millis(100)).await;
     }
+    assert!(!metrics().await.contains("ditto_verifier_blocks_behind 0\n"), "it stays behind the head");
     Command::new("kill").arg(follower.id().to_string()).status().unwrap();
     follower.wait().unwrap();
 

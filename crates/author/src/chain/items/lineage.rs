@@ -2,8 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use alloy::primitives::Address;
 use alloy::sol_types::SolEvent;
 use anyhow::{Context, ensure};
+use ditto_chain::RpcError;
 use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowCancelled;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::SessionRevoked;
 use ditto_evaluator::{Key, Unknown};
@@ -20,6 +22,7 @@ use crate::chain::history::Chains;
 use crate::chain::network::Network;
 use crate::chain::published::{self, Registered};
 use crate::chain::read_error::ReadError;
+use crate::chain::spent::Spent;
 use crate::chain::{index, logs, publication_time, recent, spent};
 use crate::model::payments::script;
 
@@ -61,7 +64,7 @@ impl Lineage {
         loop {
             ensure!(seen.len() <= MAX_VERSIONS, "the workflow has more than {MAX_VERSIONS} versions");
             let ids = Vec::from_iter(lineage.versions.keys().copied());
-            lineage.operations = spent::all_operations(network, account, &ids).await?;
+            lineage.operations = operations_of_runs(network, account, &ids, runs).await?;
             let mut earlier = Vec::from_iter(lineage.versions.values().flat_map(Workflow::replaces).copied());
             earlier.retain(|id| seen.insert(*id));
             if earlier.is_empty() || beginnings(&lineage.operations).len() > runs {
@@ -139,6 +142,22 @@ impl Lineage {
         }
         Ok(sheets)
     }
+}
+
+/// The operations of these versions, oldest first: those of more than this many runs, or else all.
+async fn operations_of_runs(
+    network: &Network,
+    account: Address,
+    versions: &[WorkflowId],
+    runs: usize,
+) -> Result<Vec<(Occurrence, Share)>, RpcError> {
+    let Spent { mut latest, complete_from, .. } = spent::latest_operations(network, account, versions).await?;
+    latest.retain(|(occurrence, _)| occurrence.slot >= complete_from);
+    // The first of these may be in the middle of a run.
+    if complete_from == 0 || beginnings(&latest).len() > runs.saturating_add(1) {
+        return Ok(latest);
+    }
+    spent::all_operations(network, account, versions).await
 }
 
 /// When the session ends or was revoked, in Unix seconds.

@@ -26,7 +26,7 @@ const MAX_TRANSACTIONS: usize = 10_000;
 /// Nodes accept 1,000 alternatives for an address or a topic.
 const MAX_ALTERNATIVES: usize = 1_000;
 /// The number of a run's operations that are read at the same time.
-const CONCURRENCY: usize = 16;
+pub(crate) const CONCURRENCY: usize = 400;
 
 alloy::sol! {
     /// A Safe's transaction.
@@ -65,30 +65,21 @@ pub(crate) struct Attributed {
     pub others: Vec<Payment>,
 }
 
-/// Reads what an operation of a script has paid. `keys` are in the order of execution.
-pub(crate) async fn operation_payments(
-    network: &Network,
-    nonces: Nonces,
-    operation: &Operation,
-    keys: &[&Key],
-) -> anyhow::Result<Attributed> {
-    let moved = read_moved(network, nonces, *operation).await;
-    let moved = moved.with_context(|| format!("the endpoint does not return transaction {}", operation.transaction))?;
-    Ok(attributed(keys, moved.payments))
-}
-
-async fn read_moved(network: &Network, nonces: Nonces, operation: Operation) -> Result<Moved, ReadError> {
-    let session = SessionId { account: nonces.account, session_key: nonces.session_key };
-    moved::in_transaction(network, session, operation.occurrence, operation.transaction).await
+/// What each operation of the ledger has moved, in order.
+pub(crate) async fn read_all(network: &Network, ledger: &Ledger) -> Vec<Result<Moved, ReadError>> {
+    let session = SessionId { account: ledger.nonces.account, session_key: ledger.nonces.session_key };
+    let read =
+        |operation: &Operation| moved::in_transaction(network, session, operation.occurrence, operation.transaction);
+    let reads = Vec::from_iter(ledger.runs.iter().flat_map(|run| &run.operations).map(read));
+    stream::iter(reads).buffered(CONCURRENCY).collect().await
 }
 
 /// Checks the executed items against their operations' receipts. Without a receipt, their outcome is unknown.
 pub(crate) async fn confirm(network: &Network, ledger: &mut Ledger) {
     let nonces = ledger.nonces;
+    let mut results = read_all(network, ledger).await.into_iter();
     for run in &mut ledger.runs {
-        let reads = Vec::from_iter(run.operations.iter().map(|operation| read_moved(network, nonces, *operation)));
-        let results: Vec<_> = stream::iter(reads).buffered(CONCURRENCY).collect().await;
-        for (operation, moved) in run.operations.iter().zip(results) {
+        for (operation, moved) in run.operations.iter().zip(&mut results) {
             let items = Vec::from_iter(run.items.iter_mut().filter(|item| item.is_executed_by(operation)));
             match moved {
                 Ok(moved) => mark_unconfirmed(nonces.account, items, &moved),
@@ -123,7 +114,7 @@ fn mark_unconfirmed(account: Address, items: Vec<&mut Item>, moved: &Moved) {
 
 /// The chain does not record which calls belong to an item. A key that is an address gets that address's transfers.
 /// Otherwise the transfers are assigned in order, if each item has one.
-fn attributed(keys: &[&Key], mut payments: Vec<Payment>) -> Attributed {
+pub(crate) fn attributed(keys: &[&Key], mut payments: Vec<Payment>) -> Attributed {
     let mut by_key = BTreeMap::new();
     for key in keys {
         let Ok(party) = key.to_string().parse::<Address>() else { continue };

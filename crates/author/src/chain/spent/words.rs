@@ -10,7 +10,7 @@ use futures::future::try_join_all;
 use super::Bitmap;
 
 /// Calls that are sent together. More could exceed a request's time limit.
-const CONCURRENCY: usize = 4;
+const CONCURRENCY: usize = 8;
 /// Most unwanted words between two ranges in one call: 8 kB of JSON, to save a request.
 const GAP_WORDS: u64 = 128;
 

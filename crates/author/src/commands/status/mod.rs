@@ -98,8 +98,10 @@ pub(crate) async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
         searched_runs: if options.csv.is_some() { items_csv::RUNS } else { losses::RUNS },
         ..Scope::new(&network, &names.known)
     };
-    let mut details = Details::read(&scope, id, options.last.into(), operator).await?;
-    let mut warnings = warnings(&network, &details).await;
+    let details = Box::pin(Details::read(&scope, id, options.last.into(), operator));
+    let (details, mut warnings) = futures::join!(details, network_warnings(&network));
+    let mut details = details?;
+    warnings.extend(session_warnings(&network, &details).await);
     if let Some(path) = &options.csv {
         let incomplete = items_csv::write(path, &network, &details.report.losses, &details.decoder).await?;
         warnings.extend(Code::EndpointIncomplete.warnings(incomplete));
@@ -114,20 +116,22 @@ pub(crate) async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
     Ok(details.report.verdict.passes() || (options.check && status.state != State::Active))
 }
 
-/// The warnings about the endpoint, the network, the session and rising fees. They are advice, so a failed read leaves one out.
-async fn warnings(network: &Network, Details { report, decoder, .. }: &Details) -> Vec<Diagnostic> {
-    let session = SessionId::from(&report.status.found.workflow);
-    let (pruned, changes, faults, residence, permissions) = futures::join!(
-        pruning::warning(network),
-        governance::read(network),
-        governance::faults(network),
-        Residence::read(network, session.account),
-        Permissions::read(network, session, decoder.clone()),
-    );
+/// The warnings about the endpoint and the network. They are advice, so a failed read leaves one out.
+async fn network_warnings(network: &Network) -> Vec<Diagnostic> {
+    let (pruned, changes, faults) =
+        futures::join!(pruning::warning(network), governance::read(network), governance::faults(network));
     let mut warnings = Code::EndpointIncomplete.warnings(pruned);
     warnings.extend(Code::GovernanceChange.warnings(changes.iter().flat_map(governance::describe)));
     warnings.extend(Code::WrongNetwork.warnings(faults.unwrap_or_default()));
-    warnings.extend(Code::WrongNetwork.warnings(residence.ok().and_then(Residence::warning)));
+    warnings
+}
+
+/// The same about the account, the session and rising fees.
+async fn session_warnings(network: &Network, Details { report, decoder, .. }: &Details) -> Vec<Diagnostic> {
+    let session = SessionId::from(&report.status.found.workflow);
+    let (residence, permissions) =
+        futures::join!(Residence::read(network, session.account), Permissions::read(network, session, decoder.clone()));
+    let mut warnings = Code::WrongNetwork.warnings(residence.ok().and_then(Residence::warning));
     if !report.status.state.is_over() && permissions.is_ok_and(|permissions| permissions.limits.rules.is_empty()) {
         let message = "its session has no limits on the chain, so only the operators check its policy";
         warnings.push(Code::SessionLimits.warning(message));

@@ -22,6 +22,7 @@ use ditto_evaluator::Code;
 use ditto_host::terminal::{DIM, WARNING, with_causes};
 use ditto_protocol::task::WorkflowId;
 use futures::future::{Either, pending, select};
+use futures::{StreamExt, stream};
 
 use self::delivery::{Notification, deliver, notifications, read, with_codes, write};
 use crate::chain::cache::Cache;
@@ -343,8 +344,8 @@ impl<'a> Watcher<'a> {
         }
         watched.extend(status.iter().map(|status| status.found.id));
         let mut messages = Vec::new();
-        for status in status {
-            let (report, current) = self.troubles(network, status, open).await;
+        for (mut report, blindness) in self.read_reports(network, status).await {
+            let current = self.troubles(network, &mut report, blindness, open);
             let status = &report.status;
             let id = status.found.id;
             let name = self.names.name(&status.found).map_or_else(String::new, |name| format!(" ({name})"));
@@ -388,29 +389,47 @@ impl<'a> Watcher<'a> {
         Ok(messages)
     }
 
-    /// Reads a workflow's report, and finds its problems. If the report is incomplete, its open problems stay.
-    async fn troubles(
-        &mut self,
-        network: &Network,
-        status: WorkflowStatus,
-        open: &mut Open,
-    ) -> (Report, Vec<(Kind, String)>) {
-        let id = status.found.id;
-        let state = status.state;
-        let scope = Scope {
+    /// Each workflow's report, and why the operator has not added to it.
+    async fn read_reports(&mut self, network: &Network, all: Vec<WorkflowStatus>) -> Vec<(Report, Option<String>)> {
+        let scope = &Scope {
             nodes: &self.options.rpc,
             patience: self.options.patience.unwrap_or_else(|| patience(network)),
             script: Some(attempt::for_assessment),
             ..Scope::new(network, &self.names.known)
         };
-        let (operator, blindness) = match ask_operator(network, &status).await {
-            Ok(operator) => (operator, None),
-            Err(text) => (operator::Report::default(), Some((Kind::Blind, text))),
-        };
-        let mut report = Box::pin(Report::read(&scope, status, operator, self.memory.entry(id).or_default())).await;
-        let mut found = troubles::find(network, &mut report, self.options.low);
+        let mut reads = Vec::new();
+        for status in all {
+            let mut memory = self.memory.remove(&status.found.id).unwrap_or_default();
+            reads.push(async move {
+                let (operator, blindness) = match ask_operator(network, &status).await {
+                    Ok(operator) => (operator, None),
+                    Err(text) => (operator::Report::default(), Some(text)),
+                };
+                (Box::pin(Report::read(scope, status, operator, &mut memory)).await, blindness, memory)
+            });
+        }
+        let mut reports = Vec::new();
+        for (report, blindness, memory) in stream::iter(reads).buffered(inspect::CONCURRENCY).collect::<Vec<_>>().await
+        {
+            self.memory.insert(report.status.found.id, memory);
+            reports.push((report, blindness));
+        }
+        reports
+    }
+
+    /// Finds a workflow's problems. If its report is incomplete, its open problems stay.
+    fn troubles(
+        &mut self,
+        network: &Network,
+        report: &mut Report,
+        blindness: Option<String>,
+        open: &mut Open,
+    ) -> Vec<(Kind, String)> {
+        let id = report.status.found.id;
+        let state = report.status.state;
+        let mut found = troubles::find(network, report, self.options.low);
         let lacks_report = network.operator.is_some() && blindness.is_some();
-        found.extend(blindness);
+        found.extend(blindness.map(|text| (Kind::Blind, text)));
         let failed_read = if state.is_over() { None } else { report.failed_read.as_ref() };
         if open.record_check(id, failed_read.is_none(), MAX_FAILED_CHECKS) {
             found.extend(failed_read.map(|failed_read| (Kind::Blind, format!("cannot be checked: {failed_read}"))));
@@ -440,7 +459,7 @@ impl<'a> Watcher<'a> {
         {
             eprintln!("{DIM}workflow {id}: {}{DIM:#}", headroom.in_words());
         }
-        (report, found)
+        found
     }
 }
 

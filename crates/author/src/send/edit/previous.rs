@@ -58,7 +58,7 @@ impl Previous {
         let at = chains.now();
         let pins = at.history.pin_times(chains.rules.target_chain);
         let past = chains.past().await;
-        let last = chains.operations.last().map(|(occurrence, _)| occurrence.slot);
+        let last = chains.operations.latest.last().map(|(occurrence, _)| occurrence.slot);
         // Without logs, the last operation may have succeeded.
         let handled = past.as_ref().map_or(last, |past| past.handled.map(|(last, _)| last.slot));
         let success = past.as_ref().map_or(last, |past| past.success);
@@ -70,7 +70,7 @@ impl Previous {
             slot: chains.slot,
             past: past.ok(),
             has_ended: found.cancelled || found.session.is_none() || (1..now).contains(&workflow.valid_until),
-            has_parts: chains.operations.iter().any(|(_, share)| share.leaves_events()),
+            has_parts: chains.operations.latest.iter().any(|(_, share)| share.leaves_events()),
             run: Run::None,
             expired: handled.is_none_or(|slot| pins.at(slot) <= expired).then_some(expired),
             workflow,

@@ -28,13 +28,13 @@ impl Losses {
         code: &[u8],
         search: Search<'_>,
     ) {
-        let mut ends = beginnings(&chains.operations);
+        let mut ends = beginnings(&chains.operations.latest);
         ends.drain(..ends.len().saturating_sub(search.runs.min(MAX_RUNS_OF_EVENTS)));
         // Nothing is owed while a workflow is paused or has ended.
         ends.extend(matches!(status.state, State::Active | State::Resting).then_some(chains.slot));
         if chains.workflow.published_at == 0 {
             // Without its publication, it is unknown what it owed before its first operation.
-            let first = chains.operations.iter().find(|(occurrence, _)| occurrence.workflow == status.found.id);
+            let first = chains.operations.latest.iter().find(|(occurrence, _)| occurrence.workflow == status.found.id);
             let is_known = |end: &Slot| first.is_some_and(|(first, _)| first.slot < *end);
             self.is_incomplete |= !ends.iter().all(is_known);
             ends.retain(is_known);

@@ -46,7 +46,8 @@ impl Losses {
         let returns_lists = had_items.unwrap_or_else(|| ledger.runs.iter().any(|run| run.first.is_some()));
         // Any other script may have had nothing to do.
         let always_acts = declared_calls(&code).is_some() || returns_lists;
-        let last = chains.operations.last().map_or(0, |(last, _)| chains.rules.schedule().start_seconds(last.slot));
+        let last =
+            chains.operations.latest.last().map_or(0, |(last, _)| chains.rules.schedule().start_seconds(last.slot));
         ledger.runs.retain(|run| {
             // A list is owed even if the workflow has stopped since.
             let may_be_owed = run.due <= last || is_running || run.needs_script;

@@ -1,7 +1,4 @@
-//! Starts the reads that a plan will need, as early as their arguments are known.
-//!
-//! The package caches the endpoint's answers until the plan is made. So the planning code, which reads one thing after
-//! another, seldom has to wait. Errors are ignored here, because that code meets them again.
+//! Starts the reads that a plan will need, as [`chain::prefetch`](crate::chain::prefetch) does for reports.
 
 use alloy::primitives::Address;
 use alloy::sol_types::SolCall;
@@ -26,9 +23,9 @@ use crate::model::manifest::Manifest;
 use crate::send::onchain::{self, Lookup};
 use crate::send::{earlier_deployment, twins};
 
-pub(super) type Read<'a> = LocalBoxFuture<'a, ()>;
+pub(crate) type Read<'a> = LocalBoxFuture<'a, ()>;
 
-pub(super) fn read<'a>(future: impl Future + 'a) -> Read<'a> {
+pub(crate) fn read<'a>(future: impl Future + 'a) -> Read<'a> {
     future.map(drop).boxed_local()
 }
 
@@ -53,7 +50,7 @@ fn session_reads(network: &Network, account: Address, key: Address) -> Vec<Read<
 }
 
 /// Prefetches for a change of a published workflow. Only a change that `ends` it needs the account's other workflows.
-pub(super) async fn workflow(network: &Network, id: WorkflowId, ends: bool) {
+pub(crate) async fn workflow(network: &Network, id: WorkflowId, ends: bool) {
     let Network { rpc, contracts, block, .. } = network;
     let request = workflowOfCall { id };
     let cancelled = calls(network, contracts.registry, &[isCancelledCall { id }.abi_encode()]);
@@ -76,7 +73,7 @@ pub(super) async fn workflow(network: &Network, id: WorkflowId, ends: bool) {
 }
 
 /// The reads of a publication. An account that is still to be created has no history to read.
-pub(super) fn publication<'a>(network: &'a Network, manifest: &Manifest, lookup: Lookup) -> Vec<Read<'a>> {
+pub(crate) fn publication<'a>(network: &'a Network, manifest: &Manifest, lookup: Lookup) -> Vec<Read<'a>> {
     let Network { rpc, contracts, block, .. } = network;
     let Lookup { account, session_key, .. } = lookup;
     let module = contracts.validator_module;

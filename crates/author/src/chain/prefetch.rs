@@ -1,0 +1,62 @@
+//! Starts reads as early as their arguments are known, so that each phase of a command takes one round trip.
+//!
+//! The client keeps the answers, and the code that needs them reads one thing after another without waiting. Errors are
+//! ignored here, because that code meets them again.
+
+use alloy::primitives::{Address, B256};
+use alloy::sol_types::SolCall;
+use ditto_chain::bindings::attestation_center::AttestationCenter::announcedAtCall;
+use ditto_chain::bindings::hook::DittoHook::moduleCall;
+use ditto_chain::bindings::obls::OBLS::{setOfCall, settleSecondsCall};
+use ditto_chain::bindings::registry::WorkflowRegistry::{self, codeOfCall, workflowOfCall};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{dailyBudgetsCall, predecessorCall};
+use ditto_chain::{ContractsConfig, Request, Rpc, at};
+use ditto_protocol::task::WorkflowId;
+use ditto_workflow::registry::Workflow;
+
+use crate::chain::network::Network;
+use crate::chain::permissions::Permissions;
+use crate::chain::residence::Residence;
+use crate::chain::session_id::SessionId;
+use crate::chain::wallet::Wallet;
+use crate::chain::{published, spent};
+use crate::model::decoder::Decoder;
+
+/// The reads about a network whose addresses otherwise follow from earlier answers.
+pub(super) async fn network(rpc: &Rpc, contracts: &ContractsConfig, block: B256) {
+    let call = |to: Address, data: Vec<u8>| Request::call(to, &data, block);
+    rpc.ask_all(vec![
+        call(contracts.attestation_center, announcedAtCall {}.abi_encode()),
+        call(contracts.hook, moduleCall {}.abi_encode()),
+        call(contracts.obls, settleSecondsCall {}.abi_encode()),
+        call(contracts.obls, setOfCall { setId: 1 }.abi_encode()),
+        call(contracts.validator_module, dailyBudgetsCall {}.abi_encode()),
+        call(contracts.validator_module, predecessorCall {}.abi_encode()),
+        Request::code(contracts.registry, at(block)),
+    ])
+    .await;
+}
+
+/// As [`report`], for a workflow that is not read yet.
+pub(crate) async fn report_by_id(network: &Network, id: WorkflowId) {
+    let Network { rpc, contracts, block, .. } = network;
+    if let Ok(workflow) = rpc.call(contracts.registry, &workflowOfCall { id }, block.hash).await {
+        report(network, id, &workflow).await;
+    }
+}
+
+/// The reads for the report of a workflow that may still run.
+pub(super) async fn report(network: &Network, id: WorkflowId, workflow: &WorkflowRegistry::Workflow) {
+    let Network { rpc, contracts, block, .. } = network;
+    let code = codeOfCall { codeHash: workflow.codeHash };
+    let earlier = Workflow::new(id, workflow.clone(), 0).replaces().to_vec();
+    let versions = [&earlier[..], &[id]].concat();
+    let _answers = futures::join!(
+        rpc.call(contracts.registry, &code, block.hash),
+        Permissions::read(network, SessionId::from(workflow), Decoder::standard()),
+        Wallet::read(rpc, workflow.account, block.hash),
+        Residence::read(network, workflow.account),
+        spent::latest_operations(network, workflow.account, &versions),
+        futures::future::join_all(earlier.iter().map(|id| published::as_publication(network, *id))),
+    );
+}

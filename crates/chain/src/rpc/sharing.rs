@@ -1,0 +1,168 @@
+//! Lets the reads of a command, or of a visit to a page, share batches and answers.
+//!
+//! Reads that begin at about the same time go out in one batch, and each is sent once. So code that awaits independent reads
+//! together takes one round trip, and code that repeats a read takes none.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+
+use futures::channel::oneshot;
+use futures::future::{Shared, join_all};
+use futures::{FutureExt, StreamExt, stream};
+use parking_lot::Mutex;
+
+use crate::rpc::arrivals::Arrivals;
+use crate::{Anchor, Answer, Request, Rpc, RpcError, yield_to_due_work};
+
+/// A batch is sent when no read has arrived for this long.
+const PAUSE: Duration = Duration::from_millis(1);
+/// The cache is emptied when its requests and answers exceed this size. An account with 60 workflows takes a quarter of it.
+const MAX_BYTES: usize = 32 << 20;
+/// Most searches of logs in one batch. A slow one must not make many others time out.
+const SEARCHES_PER_BATCH: usize = 16;
+
+/// Who else uses a client's endpoints.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum OtherUsers {
+    None,
+    /// Its requests go first, and it keeps most connections.
+    Node,
+}
+
+/// How long a request's answer stays true.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Validity {
+    /// It names its block by hash, or asks for the chain's id.
+    Always,
+    /// A reorganisation can change it, so it is kept only until the head is read again.
+    AtThisHead,
+}
+
+type Asked = (Request, oneshot::Sender<Answer>);
+type Awaited = Shared<oneshot::Receiver<Answer>>;
+
+#[derive(Debug)]
+pub(crate) struct Sharing {
+    rpc: Weak<Rpc>,
+    others: OtherUsers,
+    waiting: Arrivals<Asked>,
+    cache: Mutex<Cache>,
+}
+
+#[derive(Debug, Default)]
+struct Cache {
+    answers: HashMap<Request, (Validity, Awaited)>,
+    bytes: usize,
+}
+
+impl Sharing {
+    pub(super) fn new(rpc: Weak<Rpc>, others: OtherUsers) -> Self {
+        Self { rpc, others, waiting: Arrivals::default(), cache: Mutex::default() }
+    }
+
+    /// The answers, in order. If one of the requests is about the latest state, or has an effect, they are sent as they are.
+    pub(super) async fn ask_all(&self, rpc: &Rpc, requests: Vec<Request>) -> Vec<Answer> {
+        let Some(validities) = requests.iter().map(validity).collect::<Option<Vec<_>>>() else {
+            if requests.iter().any(reads_head) {
+                self.cache.lock().answers.retain(|_, (validity, _)| *validity == Validity::Always);
+            }
+            return rpc.send_all(&requests).await;
+        };
+        let awaited = requests.into_iter().zip(validities).map(|(request, validity)| self.ask(request, validity));
+        let answers = join_all(Vec::from_iter(awaited)).await.into_iter();
+        answers.map(|answer| answer.unwrap_or_else(|_| Err(rpc.shape("the read has ended")))).collect()
+    }
+
+    fn ask(&self, request: Request, validity: Validity) -> Awaited {
+        let mut cache = self.cache.lock();
+        if let Some((_, awaited)) = cache.answers.get(&request) {
+            return awaited.clone();
+        }
+        let (sender, receiver) = oneshot::channel();
+        let awaited = receiver.shared();
+        cache.answers.insert(request.clone(), (validity, awaited.clone()));
+        if self.waiting.add((request, sender))
+            && let Some(rpc) = self.rpc.upgrade()
+        {
+            // Spawned, because the first caller may give up while the others still wait.
+            tokio::spawn(answer_waiting(rpc));
+        }
+        awaited
+    }
+
+    async fn answer_batch(&self, rpc: &Rpc, batch: Vec<Asked>) {
+        if self.others == OtherUsers::Node {
+            yield_to_due_work(rpc).await;
+        }
+        let (requests, senders): (Vec<_>, Vec<_>) = batch.into_iter().unzip();
+        let answers = rpc.send_all(&requests).await;
+        for ((request, sender), answer) in requests.iter().zip(senders).zip(answers) {
+            self.cache.lock().settle(request, &answer);
+            // Its callers may have given up.
+            drop(sender.send(answer));
+        }
+    }
+}
+
+impl Cache {
+    /// Keeps a result or a revert. Anything else is asked again the next time.
+    fn settle(&mut self, request: &Request, answer: &Answer) {
+        let bytes = match answer {
+            Ok(result) if result.get() != "null" => result.get().len(),
+            Err(RpcError::Reverted(data)) => data.len(),
+            _ => {
+                self.answers.remove(request);
+                return;
+            }
+        };
+        self.bytes += request.params.len() + bytes;
+        if self.bytes > MAX_BYTES {
+            *self = Self::default();
+        }
+    }
+}
+
+async fn answer_waiting(rpc: Arc<Rpc>) {
+    let Some(sharing) = &rpc.sharing else { return };
+    let waiting = sharing.waiting.collect(PAUSE).await.into_iter();
+    let (searches, reads) = waiting.partition(|(request, _)| request.method == "eth_getLogs");
+    let batches = [in_batches(reads, rpc.batch()), in_batches(searches, SEARCHES_PER_BATCH)].into_iter().flatten();
+    let concurrency = match sharing.others {
+        OtherUsers::None => rpc.limits.concurrency,
+        OtherUsers::Node => rpc.limits.concurrency.div_ceil(4),
+    };
+    stream::iter(batches).for_each_concurrent(concurrency, |batch| sharing.answer_batch(&rpc, batch)).await;
+}
+
+fn in_batches(mut waiting: Vec<Asked>, size: usize) -> Vec<Vec<Asked>> {
+    let mut batches = Vec::new();
+    while !waiting.is_empty() {
+        batches.push(waiting.drain(..size.min(waiting.len())).collect());
+    }
+    batches
+}
+
+/// `None` if the answer may change at any time, or the request must reach the node.
+fn validity(request: &Request) -> Option<Validity> {
+    match request.method {
+        _ if request.is_verbatim => None,
+        _ if request.anchor != Anchor::None || request.params.contains(r#""blockHash":"#) => Some(Validity::Always),
+        "eth_chainId" | "eth_getBlockByHash" | "eth_getTransactionByBlockHashAndIndex" => Some(Validity::Always),
+        "eth_getBlockByNumber" if !reads_head(request) => Some(Validity::AtThisHead),
+        "eth_getTransactionByHash" | "eth_getTransactionReceipt" => Some(Validity::AtThisHead),
+        _ => None,
+    }
+}
+
+/// Whether it asks for a block by a tag, such as `latest`.
+fn reads_head(request: &Request) -> bool {
+    match request.method {
+        "eth_blockNumber" => true,
+        "eth_getBlockByNumber" => !request.params.starts_with(r#"["0x"#),
+        _ => false,
+    }
+}
+
+#[cfg(test)]
+mod tests;
