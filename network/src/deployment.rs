@@ -1,6 +1,6 @@
 //! Finds a network's contracts from the address of its AttestationCenter.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{Address, keccak256};
 use alloy::sol_types::SolValue;
@@ -13,6 +13,7 @@ use crate::error::{Error, Result, require};
 use crate::layout::Layout;
 use crate::origin::Origin;
 use crate::planner::Planner;
+use crate::prefetch;
 use crate::spec::Spec;
 
 /// The contracts of which a network can have several revisions.
@@ -94,6 +95,7 @@ impl Deployment {
     fn discover(planner: &mut Planner, address: Address, layout: Option<Layout>) -> Result<Self> {
         let chain = planner.target_chain();
         let center = Contract { kind: Kind::Center, chain, address };
+        prefetch::contracts(planner.fork(chain)?.remote(), None, &[center]);
         let text = planner.read(center, AttestationCenter::announcementCall {})?;
         let slots = SlotSchedule {
             genesis_seconds: planner.read(center, AttestationCenter::genesisCall {})?,
@@ -108,6 +110,13 @@ impl Deployment {
         let reachable_l1 = if unreachable_l1.is_none() { l1 } else { None };
         let chain_of = |kind: Kind| if kind.is_on_l1() { reachable_l1 } else { Some(chain) };
 
+        if let Some(layout) = layout {
+            for on in BTreeSet::from_iter(reachable_l1.into_iter().chain([chain])) {
+                let kinds = Kind::ALL.iter().filter(|kind| chain_of(**kind) == Some(on));
+                let contracts = Vec::from_iter(kinds.map(|kind| layout.contract(*kind)));
+                prefetch::contracts(planner.fork(on)?.remote(), Some(layout.address(Kind::Deployer)), &contracts);
+            }
+        }
         let mut revised = Vec::new();
         for kind in REVISED {
             if chain_of(kind).is_some()

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, TxKind, U64, U256};
-use ditto_chain::{Header, LATEST, Request, Rpc, RpcError, StoragePrice};
+use ditto_chain::{Answer, Header, LATEST, OtherUsers, Request, Rpc, RpcError, StoragePrice, at};
 use ditto_tx::sender::TRANSACTION_GAS;
 use revm::bytecode::Bytecode;
 use revm::context::result::{EVMError, ExecutionResult};
@@ -40,17 +40,26 @@ impl Remote {
         Handle::current().block_on(self.rpc.ask_for(request))
     }
 
+    pub(crate) fn request_all(&self, requests: Vec<Request>) -> Vec<Answer> {
+        Handle::current().block_on(self.rpc.ask_all(requests))
+    }
+
+    /// The requests for an account's code, nonce and balance.
+    pub(crate) fn account_requests(&self, address: Address) -> [Request; 3] {
+        [Request::code, Request::nonce, Request::balance].map(|request| request(address, at(self.head.hash)))
+    }
+
     /// The chain's price of storage, or the usual one if the node cannot measure it.
     pub fn storage_price(&self) -> StoragePrice {
         Handle::current().block_on(self.rpc.storage_price(self.head.hash)).unwrap_or(StoragePrice::CHEAP)
     }
 
     pub fn balance(&self, account: Address) -> Result<U256, RpcError> {
-        self.request(Request::balance(account, self.head.number.into()))
+        self.request(Request::balance(account, at(self.head.hash)))
     }
 
     pub fn code(&self, account: Address) -> Result<Bytes, RpcError> {
-        self.request(Request::code(account, self.head.number.into()))
+        self.request(Request::code(account, at(self.head.hash)))
     }
 }
 
@@ -58,12 +67,13 @@ impl DatabaseRef for Remote {
     type Error = Error;
 
     fn basic_ref(&self, address: Address) -> Result<Option<AccountInfo>> {
-        let code = self.code(address)?;
+        let mut answers = self.request_all(self.account_requests(address).into()).into_iter();
+        let code: Bytes = self.rpc.decode(answers.next())?;
+        let nonce: U64 = self.rpc.decode(answers.next())?;
+        let balance = self.rpc.decode(answers.next())?;
         let code = if address == ARB_SYS && !code.is_empty() { BLOCK_NUMBER.into() } else { code };
         let code = Bytecode::new_raw_checked(code)
             .map_err(|error| Error::Simulation(format!("the code of {address}: {error}")))?;
-        let nonce: U64 = self.request(Request::nonce(address, self.head.number.into()))?;
-        let balance = self.balance(address)?;
         Ok(Some(AccountInfo::new(balance, nonce.to(), code.hash_slow(), code)))
     }
 
@@ -72,7 +82,7 @@ impl DatabaseRef for Remote {
     }
 
     fn storage_ref(&self, address: Address, slot: U256) -> Result<U256> {
-        Ok(self.request(Request::storage(address, slot, self.head.number.into()))?)
+        Ok(self.request(Request::storage(address, slot, at(self.head.hash)))?)
     }
 
     fn block_hash_ref(&self, number: u64) -> Result<B256> {
@@ -110,7 +120,8 @@ pub struct Fork {
 
 impl Fork {
     /// Forks at the latest block.
-    pub fn new(rpc: Arc<Rpc>) -> Result<Self> {
+    pub fn new(rpc: &Rpc) -> Result<Self> {
+        let rpc = rpc.sharing(OtherUsers::None);
         let head = Handle::current().block_on(rpc.header(LATEST))?;
         Ok(Self { db: CacheDB::new(Remote { rpc, head }), modified: false })
     }

@@ -36,6 +36,7 @@ mod origin;
 pub mod pending;
 mod plan;
 mod planner;
+mod prefetch;
 mod quorum;
 mod revisions;
 pub mod safe_files;

@@ -4,12 +4,12 @@ use std::time::{Duration, Instant};
 
 use alloy::eips::BlockNumHash;
 use alloy::sol_types::SolEvent;
-use ditto_chain::{Header, LogFilter, Pager, Request};
+use ditto_chain::{Header, LogFilter, Pager};
 use tokio::runtime::Handle;
 
 use crate::contracts::Contract;
 use crate::error::Result;
-use crate::planner::{Planner, bisect};
+use crate::planner::Planner;
 
 /// Time between two lines about a long search.
 const REPORT_INTERVAL: Duration = Duration::from_secs(10);
@@ -45,16 +45,10 @@ pub fn are_pruned(planner: &mut Planner, chain: u64, from: u64) -> Result<bool> 
     Ok(Handle::current().block_on(ditto_chain::has_pruned_logs(&remote.rpc, from, remote.head.number))?)
 }
 
-/// The first block that is at most `age` seconds old. Searches backwards, because nodes drop old blocks.
+/// The first block that is at most `age` seconds old.
 pub fn block_of_age(planner: &mut Planner, chain: u64, age: u64) -> Result<u64> {
     let remote = planner.fork(chain)?.remote();
-    let head = remote.head.number;
-    let since = remote.head.timestamp.saturating_sub(age);
-    let is_recent =
-        |number| -> Result<bool> { Ok(remote.request::<Header>(Request::block(number))?.timestamp >= since) };
-    let mut depth = 1;
-    while depth < head && is_recent(head - depth)? {
-        depth = depth.saturating_mul(2);
-    }
-    bisect(head.saturating_sub(depth), head, is_recent)
+    let too_old = remote.head.timestamp.saturating_sub(age.saturating_add(1));
+    let last = Handle::current().block_on(ditto_chain::block_at(&remote.rpc, remote.head.number, too_old))?;
+    Ok(last.map_or(0, |last| last + 1))
 }

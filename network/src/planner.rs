@@ -63,7 +63,7 @@ impl Planner {
     pub(crate) fn fork(&mut self, chain: u64) -> Result<&mut Fork> {
         Ok(match self.forks.entry(chain) {
             Entry::Occupied(entry) => entry.into_mut(),
-            Entry::Vacant(entry) => entry.insert(Fork::new(self.endpoints.for_chain(chain)?.clone())?),
+            Entry::Vacant(entry) => entry.insert(Fork::new(self.endpoints.for_chain(chain)?)?),
         })
     }
 

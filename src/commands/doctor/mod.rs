@@ -17,6 +17,7 @@ mod workers;
 
 use alloy::hex::encode_prefixed;
 use clap::Args;
+use ditto_chain::Head;
 use ditto_config::Loaded;
 use ditto_host::terminal::with_causes;
 use ditto_p2p::P2pConfig;
@@ -128,37 +129,38 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>, requires_votes:
     for finding in chain_findings.list() {
         findings.take(finding);
     }
-    if let Some(head) = heads.get(&config.network.target_chain) {
-        registry::examine(&mut findings, &config, head.number).await;
-    }
-    clock::against_chains(&mut findings, config.network.schedule(), &heads, &stalled_chains);
-    pace::examine(&mut findings, &config.network, &config.chains, &heads).await;
-    if node_answers {
-        network::examine(&mut findings, config.shared(), &config.p2p).await;
-        let head = &heads[&config.network.target_chain];
-        contracts_check::examine(&mut findings, config.network.target_chain, &config.chains, head).await;
-        edition_check::examine(&mut findings, &config.network, &config.chains).await;
-        announced_chains::examine(&mut findings, &config).await;
-        // A running operator reports this itself.
-        if is_stopped {
-            announcements::examine(&mut findings, &config).await;
-        }
-        let standby = &config.standby;
-        storage::examine(&mut findings, &config.network, &config.chains, head).await;
-        fee_check::examine_room(&mut findings, &config.network, &config.chains, head).await;
-        if standby.enabled {
-            fee_check::examine(&mut findings, "standby.submission", &standby.submission, &config.network, head);
-        }
-        let submission = standby.enabled.then_some(&standby.submission);
+    let head = heads.get(&config.network.target_chain);
+    let ((registry, ()), (times, ()), (rules, ()), (membership, wrong_signer), (stake, ())) = tokio::join!(
+        findings.separately(async |findings| {
+            if let Some(head) = head {
+                registry::examine(findings, &config, head.number).await;
+            }
+        }),
+        findings.separately(async |findings| {
+            clock::against_chains(findings, config.network.schedule(), &heads, &stalled_chains);
+            pace::examine(findings, &config.network, &config.chains, &heads).await;
+        }),
+        findings.separately(async |findings| match head {
+            Some(head) => examine_network(findings, &config, head, is_stopped).await,
+            None => findings.skip("network", "rules and contracts", "needs a node of the target chain"),
+        }),
+        findings.separately(async |findings| {
+            membership::examine(findings, &config, trusted_keys, &heads, is_stopped).await
+        }),
+        findings.separately(async |findings| {
+            stake::examine(findings, &config, trusted_keys, &heads).await;
+            if node_answers && let Some(keys) = trusted_keys {
+                both_chains::examine(findings, &config, keys).await;
+            }
+        }),
+    );
+    findings.extend([registry, times, rules].concat());
+    // This measures the endpoint, so no other check runs meanwhile.
+    if let Some(head) = head {
+        let submission = config.standby.enabled.then_some(&config.standby.submission);
         examine_latency(&mut findings, Role::Operator, &config.network, &config.chains, submission, head).await;
-    } else {
-        findings.skip("network", "rules and contracts", "needs a node of the target chain");
     }
-    let wrong_signer = membership::examine(&mut findings, &config, trusted_keys, &heads, is_stopped).await;
-    stake::examine(&mut findings, &config, trusted_keys, &heads).await;
-    if node_answers && let Some(keys) = trusted_keys {
-        both_chains::examine(&mut findings, &config, keys).await;
-    }
+    findings.extend([membership, stake].concat());
     workers::examine(&mut findings, &config).await;
     if let Some(target) = ExecutorTarget::of(&config) {
         let signer = if wrong_signer { None } else { keys.as_ref().map(|keys| keys.signer.address()) };
@@ -166,4 +168,31 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>, requires_votes:
         vaults::examine(&mut findings, &target, &config.executor, signer, head, executor_status.as_ref()).await;
     }
     findings.list()
+}
+
+/// The network's rules and contracts.
+async fn examine_network(findings: &mut Findings, config: &OperatorConfig, head: &Head, is_stopped: bool) {
+    let OperatorConfig { network, chains, standby, .. } = config;
+    let ((rules, ()), (contracts, ()), (announced, ()), (fees, ())) = tokio::join!(
+        findings.separately(async |findings| network::examine(findings, config.shared(), &config.p2p).await),
+        findings.separately(async |findings| {
+            contracts_check::examine(findings, network.target_chain, chains, head).await;
+            edition_check::examine(findings, network, chains).await;
+        }),
+        findings.separately(async |findings| {
+            announced_chains::examine(findings, config).await;
+            // A running operator reports this itself.
+            if is_stopped {
+                announcements::examine(findings, config).await;
+            }
+        }),
+        findings.separately(async |findings| {
+            storage::examine(findings, network, chains, head).await;
+            fee_check::examine_room(findings, network, chains, head).await;
+            if standby.enabled {
+                fee_check::examine(findings, "standby.submission", &standby.submission, network, head);
+            }
+        }),
+    );
+    findings.extend([rules, contracts, announced, fees].concat());
 }

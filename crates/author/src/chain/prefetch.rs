@@ -14,12 +14,15 @@ use ditto_chain::{ContractsConfig, Request, Rpc, at};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::Workflow;
 
+use crate::chain::history::Chains;
+use crate::chain::items::Ledger;
 use crate::chain::network::Network;
 use crate::chain::permissions::Permissions;
+use crate::chain::published::Registered;
 use crate::chain::residence::Residence;
 use crate::chain::session_id::SessionId;
 use crate::chain::wallet::Wallet;
-use crate::chain::{published, spent};
+use crate::chain::{publication_time, published, spent};
 use crate::model::decoder::Decoder;
 
 /// The reads about a network whose addresses otherwise follow from earlier answers.
@@ -56,7 +59,15 @@ pub(super) async fn report(network: &Network, id: WorkflowId, workflow: &Workflo
         Permissions::read(network, SessionId::from(workflow), Decoder::standard()),
         Wallet::read(rpc, workflow.account, block.hash),
         Residence::read(network, workflow.account),
+        publication_time::exact(network, id),
         spent::latest_operations(network, workflow.account, &versions),
         futures::future::join_all(earlier.iter().map(|id| published::as_publication(network, *id))),
     );
+}
+
+/// The results of a workflow's last operations, and the items of its last `runs` runs.
+pub(crate) async fn past(network: &Network, found: &Registered, runs: usize) {
+    if let Ok(Some(chains)) = Chains::open(network, found).await {
+        let _answers = futures::join!(chains.past(), Box::pin(Ledger::read(network, found, runs)));
+    }
 }

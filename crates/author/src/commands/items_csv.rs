@@ -11,7 +11,6 @@
 //! Other keys get the transfers in order, if there are as many transfers as items. A skipped item has an amount only if
 //! its calls are transfers, and a given-up item has none.
 
-use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 

@@ -3,6 +3,7 @@
 use alloy::primitives::Address;
 use ditto_sandbox_api::Call;
 use ditto_workflow::registry::options::for_script;
+use futures::{StreamExt, TryStreamExt, stream};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -19,7 +20,7 @@ use crate::model::decoder::Decoder;
 use crate::model::sentence::{self, Transfer};
 use crate::model::tokens::Units;
 use crate::status::summary::Summary;
-use crate::status::{Finding, Scope, listing};
+use crate::status::{Finding, Report, Scope, listing};
 
 /// The number of runs in a workflow's history: a year of monthly payments.
 const HISTORY: usize = 12;
@@ -37,45 +38,47 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
     let decoder = Decoder::standard();
     let mut published = index::published(network, account).await?;
     published.retain(|publication| all || !publication.cancelled);
-    let mut listed = Vec::new();
-    for mut report in listing::reports(&Scope::new(network, &decoder), account, published, HISTORY, None).await? {
-        let mut summary = report.summary(network, &decoder).await;
-        let status = &report.status;
-        let history = history(network, status, &mut summary).await;
-        let diagnostics = for_dapp(report.findings.iter().map(Finding::diagnostic));
-        // A dapp that shows only the hindrances must not pass an unchecked workflow as healthy.
-        let unread = report.findings.iter().filter(|found| matches!(found, Finding::Unread(_)));
-        let hindrances = for_dapp(report.hindrances().chain(unread).map(Finding::diagnostic));
-        let hindrances = Vec::from_iter(hindrances.iter().map(sentence));
-        let unconfirmed =
-            report.findings.iter().filter(|found| matches!(found, Finding::Unconfirmed { .. })).count() as u64;
-        let renewal = report.facts.due.as_ref().and_then(|due| due.renewal);
-        let found = &status.found;
-        let state = status.state;
-        let args = serde_json::from_str(&for_script(&String::from_utf8_lossy(&found.workflow.args)));
-        listed.push(json!({
-            "id": found.id,
-            "name": Some(found.options().name).filter(|name| !name.is_empty()),
-            "state": state,
-            "successes": inspect::successes(network, status).await?.saturating_sub(unconfirmed),
-            "args": args.ok().filter(Value::is_object).unwrap_or_else(|| json!({})),
-            "codeHash": found.workflow.codeHash,
-            "sessionKey": found.workflow.sessionKey,
-            "validAfter": found.window().0,
-            "validUntil": found.window().1,
-            "description": summary.sentence,
-            "payments": payments(if summary.is_certain { &summary.calls } else { &[] }, &summary.decoder.units),
-            "next": next(network, status, renewal),
-            "assessment": report.verdict.clone().for_dapp(),
-            "history": history,
-            "runsLeft": report.runs_left().map(|runs| runs.saturating_to::<u32>()),
-            "failing": report.is_failing(),
-            "hindrances": hindrances,
-            "diagnostics": diagnostics,
-            "grant": status.grant.as_ref().map(grant),
-        }));
-    }
-    Ok(listed)
+    let reports = listing::reports(&Scope::new(network, &decoder), account, published, HISTORY, None).await?;
+    let entries = reports.into_iter().map(|report| entry(network, &decoder, report));
+    stream::iter(entries).buffered(inspect::CONCURRENCY).try_collect().await
+}
+
+async fn entry(network: &Network, decoder: &Decoder, mut report: Report) -> anyhow::Result<Value> {
+    let mut summary = report.summary(network, decoder).await;
+    let status = &report.status;
+    let history = history(network, status, &mut summary).await;
+    let diagnostics = for_dapp(report.findings.iter().map(Finding::diagnostic));
+    // A dapp that shows only the hindrances must not pass an unchecked workflow as healthy.
+    let unread = report.findings.iter().filter(|found| matches!(found, Finding::Unread(_)));
+    let hindrances = for_dapp(report.hindrances().chain(unread).map(Finding::diagnostic));
+    let hindrances = Vec::from_iter(hindrances.iter().map(sentence));
+    let unconfirmed =
+        report.findings.iter().filter(|found| matches!(found, Finding::Unconfirmed { .. })).count() as u64;
+    let renewal = report.facts.due.as_ref().and_then(|due| due.renewal);
+    let found = &status.found;
+    let state = status.state;
+    let args = serde_json::from_str(&for_script(&String::from_utf8_lossy(&found.workflow.args)));
+    Ok(json!({
+        "id": found.id,
+        "name": Some(found.options().name).filter(|name| !name.is_empty()),
+        "state": state,
+        "successes": inspect::successes(network, status).await?.saturating_sub(unconfirmed),
+        "args": args.ok().filter(Value::is_object).unwrap_or_else(|| json!({})),
+        "codeHash": found.workflow.codeHash,
+        "sessionKey": found.workflow.sessionKey,
+        "validAfter": found.window().0,
+        "validUntil": found.window().1,
+        "description": summary.sentence,
+        "payments": payments(if summary.is_certain { &summary.calls } else { &[] }, &summary.decoder.units),
+        "next": next(network, status, renewal),
+        "assessment": report.verdict.clone().for_dapp(),
+        "history": history,
+        "runsLeft": report.runs_left().map(|runs| runs.saturating_to::<u32>()),
+        "failing": report.is_failing(),
+        "hindrances": hindrances,
+        "diagnostics": diagnostics,
+        "grant": status.grant.as_ref().map(grant),
+    }))
 }
 
 /// The next scheduled time, or the `renewal` of the grant for which a due run waits.

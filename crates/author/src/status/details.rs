@@ -44,13 +44,17 @@ impl Details {
         let (found, congestion, ()) =
             futures::join!(published::find(network, id), read_congestion(network), prefetch::report_by_id(network, id));
         let found = found?;
-        let (code, mut follows) =
-            futures::join!(published::code(network, &found), Following::of_workflow(network, &found));
+        let code = published::code(network, &found).await;
         let mut decoder = scope.decoder.clone();
         if let Some(text) = code.as_ref().ok().and_then(|code| std::str::from_utf8(code).ok()) {
             decoder.learn_code(text);
         }
-        let status = inspect::at(network, found, last.max(REPEATED), &decoder).await?;
+        let (status, mut follows, ()) = futures::join!(
+            inspect::at(network, found.clone(), last.max(REPEATED), &decoder),
+            Following::of_workflow(network, &found),
+            prefetch::past(network, &found, scope.searched_runs),
+        );
+        let status = status?;
         let scope = Scope { decoder: &decoder, is_detailed: true, ..*scope };
         let mut report = Box::pin(Report::read(&scope, status, operator, &mut Memory::default())).await;
 

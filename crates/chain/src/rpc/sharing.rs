@@ -12,10 +12,9 @@ use futures::future::{Shared, join_all};
 use futures::{FutureExt, StreamExt, stream};
 use parking_lot::Mutex;
 
-use crate::rpc::arrivals::Arrivals;
 use crate::{Anchor, Answer, Request, Rpc, RpcError, yield_to_due_work};
 
-/// A batch is sent when no read has arrived for this long.
+/// A read waits this long for others. It then continues only after its task has polled them, however long they compute.
 const PAUSE: Duration = Duration::from_millis(1);
 /// The cache is emptied when its requests and answers exceed this size. An account with 60 workflows takes a quarter of it.
 const MAX_BYTES: usize = 32 << 20;
@@ -46,7 +45,7 @@ type Awaited = Shared<oneshot::Receiver<Answer>>;
 pub(crate) struct Sharing {
     rpc: Weak<Rpc>,
     others: OtherUsers,
-    waiting: Arrivals<Asked>,
+    waiting: Mutex<Vec<Asked>>,
     cache: Mutex<Cache>,
 }
 
@@ -58,7 +57,7 @@ struct Cache {
 
 impl Sharing {
     pub(super) fn new(rpc: Weak<Rpc>, others: OtherUsers) -> Self {
-        Self { rpc, others, waiting: Arrivals::default(), cache: Mutex::default() }
+        Self { rpc, others, waiting: Mutex::default(), cache: Mutex::default() }
     }
 
     /// The answers, in order. If one of the requests is about the latest state, or has an effect, they are sent as they are.
@@ -70,7 +69,12 @@ impl Sharing {
             return rpc.send_all(&requests).await;
         };
         let awaited = requests.into_iter().zip(validities).map(|(request, validity)| self.ask(request, validity));
-        let answers = join_all(Vec::from_iter(awaited)).await.into_iter();
+        let awaited = Vec::from_iter(awaited);
+        if awaited.iter().any(|answer| answer.peek().is_none()) {
+            tokio::time::sleep(PAUSE).await;
+            self.send_waiting();
+        }
+        let answers = join_all(awaited).await.into_iter();
         answers.map(|answer| answer.unwrap_or_else(|_| Err(rpc.shape("the read has ended")))).collect()
     }
 
@@ -82,13 +86,18 @@ impl Sharing {
         let (sender, receiver) = oneshot::channel();
         let awaited = receiver.shared();
         cache.answers.insert(request.clone(), (validity, awaited.clone()));
-        if self.waiting.add((request, sender))
+        self.waiting.lock().push((request, sender));
+        awaited
+    }
+
+    fn send_waiting(&self) {
+        let waiting = std::mem::take(&mut *self.waiting.lock());
+        if !waiting.is_empty()
             && let Some(rpc) = self.rpc.upgrade()
         {
-            // Spawned, because the first caller may give up while the others still wait.
-            tokio::spawn(answer_waiting(rpc));
+            // Spawned, because this caller may give up while others still wait.
+            tokio::spawn(answer_all(rpc, waiting));
         }
-        awaited
     }
 
     async fn answer_batch(&self, rpc: &Rpc, batch: Vec<Asked>) {
@@ -123,10 +132,9 @@ impl Cache {
     }
 }
 
-async fn answer_waiting(rpc: Arc<Rpc>) {
+async fn answer_all(rpc: Arc<Rpc>, waiting: Vec<Asked>) {
     let Some(sharing) = &rpc.sharing else { return };
-    let waiting = sharing.waiting.collect(PAUSE).await.into_iter();
-    let (searches, reads) = waiting.partition(|(request, _)| request.method == "eth_getLogs");
+    let (searches, reads) = waiting.into_iter().partition(|(request, _)| request.method == "eth_getLogs");
     let batches = [in_batches(reads, rpc.batch()), in_batches(searches, SEARCHES_PER_BATCH)].into_iter().flatten();
     let concurrency = match sharing.others {
         OtherUsers::None => rpc.limits.concurrency,

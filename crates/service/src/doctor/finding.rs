@@ -44,6 +44,17 @@ impl Findings {
         Self { list: Vec::new(), requires_votes }
     }
 
+    /// Runs checks on a list of their own, so that others can run at the same time.
+    pub async fn separately<T>(&self, examine: impl AsyncFnOnce(&mut Self) -> T) -> (Vec<Finding>, T) {
+        let mut findings = Self::new(self.requires_votes);
+        let result = examine(&mut findings).await;
+        (findings.list, result)
+    }
+
+    pub fn extend(&mut self, findings: Vec<Finding>) {
+        self.list.extend(findings);
+    }
+
     /// Adds an expected wait during which votes do not count. By default it is a warning, because installation scripts
     /// run `doctor` right after they register or start an operator.
     pub fn wait(&mut self, section: &'static str, what: impl Into<String>, detail: impl Into<String>, fix: &str) {

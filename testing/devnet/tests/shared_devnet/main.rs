@@ -24,6 +24,7 @@ mod payments;
 mod published;
 mod registration;
 mod risks;
+mod round_trips;
 mod sponsored;
 mod state;
 mod stopping;
@@ -37,9 +38,8 @@ use std::time::Duration;
 
 use ditto_devnet::process::Children;
 use ditto_devnet::targets::Targets;
-use serde_json::Value;
-
 use harness::{Devnet, SharedDevnet, directory};
+use serde_json::Value;
 
 fn said(output: &Output) -> String {
     format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr))
@@ -53,7 +53,7 @@ fn printed(output: &Output) -> Value {
 type Story = (&'static str, fn(&SharedDevnet));
 
 /// The user stories, each with its own account.
-static STORIES: [Story; 30] = [
+static STORIES: [Story; 31] = [
     ("imported", imported::a_document_executes_and_is_explained),
     ("published", published::a_workflow_runs_is_published_once_and_replaced),
     ("joining", container::the_documented_commands_take_an_operator_from_its_keys_to_its_leaving),
@@ -83,6 +83,7 @@ static STORIES: [Story; 30] = [
     ("stop: unconfirmed", stopping::a_transfer_without_a_log_is_unconfirmed_in_every_view),
     ("stop: never begun", stopping::a_list_that_never_began_is_reported_and_paid_once),
     ("modelled", modelled::edits_between_backlogs_pay_what_the_model_owes),
+    ("round trips", round_trips::commands_keep_their_budgets_at_any_size),
     // The network prints its commands for the last account, which the last story gets.
     ("first hour", first_hour::the_printed_commands_lead_to_an_executed_workflow),
 ];

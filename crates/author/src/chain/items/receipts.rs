@@ -12,7 +12,6 @@ use ditto_evaluator::Key;
 use futures::{StreamExt, stream};
 
 use super::ledger::Ledger;
-use super::nonces::Nonces;
 use super::{Item, Operation, Outcome};
 use crate::chain::index::MAX_REQUESTS;
 use crate::chain::moved::{self, Moved, Payment, Transfer};

@@ -67,12 +67,8 @@ pub(crate) struct ListOptions {
 pub(crate) async fn run(options: &ListOptions) -> anyhow::Result<bool> {
     let mut sources = Sources::find(&options.network, options.entry_point).await?;
     let _cache = sources.network.as_ref().map(Cache::open);
-    if let Some(network) = &sources.network
-        && let Some(warning) = pruning::warning(network).await
-    {
-        eprintln!("{WARNING}warning{WARNING:#}: {warning}");
-    }
     if let Some(owner) = options.owner {
+        warn_if_pruned(sources.network.as_ref()).await;
         return list_owner(&sources, owner, options).await;
     }
     let default_account = sources.network.as_ref().and_then(|network| network.account);
@@ -80,7 +76,10 @@ pub(crate) async fn run(options: &ListOptions) -> anyhow::Result<bool> {
         "no account given. Name the smart account with `--account ADDRESS`, or with `--owner ADDRESS` the owner of accounts and vaults",
     )?;
     let listed = match &sources.network {
-        Some(network) => Some(Listed::read(network, account, &LocalNames::of(&options.network), options).await?),
+        Some(network) => {
+            let names = LocalNames::of(&options.network);
+            Some(futures::join!(warn_if_pruned(Some(network)), Listed::read(network, account, &names, options)).1?)
+        }
         None => None,
     };
     let passes = !options.check || listed.iter().all(Listed::passes_check);
@@ -112,6 +111,14 @@ pub(crate) async fn run(options: &ListOptions) -> anyhow::Result<bool> {
         None => {}
     }
     Ok(passes)
+}
+
+async fn warn_if_pruned(network: Option<&Network>) {
+    if let Some(network) = network
+        && let Some(warning) = pruning::warning(network).await
+    {
+        eprintln!("{WARNING}warning{WARNING:#}: {warning}");
+    }
 }
 
 /// An account's workflows, as the list shows them.

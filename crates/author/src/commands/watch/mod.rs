@@ -21,7 +21,7 @@ use ditto_config::address::parse_address;
 use ditto_evaluator::Code;
 use ditto_host::terminal::{DIM, WARNING, with_causes};
 use ditto_protocol::task::WorkflowId;
-use futures::future::{Either, pending, select};
+use futures::future::{Either, OptionFuture, join_all, pending, select};
 use futures::{StreamExt, stream};
 
 use self::delivery::{Notification, deliver, notifications, read, with_codes, write};
@@ -220,10 +220,11 @@ impl<'a> Watcher<'a> {
         let mut watched = Vec::new();
         let mut pending = None;
         if let Some(network) = &sources.network {
-            pending = Some(governance::read(network).await.context("cannot read governance's pending changes")?);
-            if !self.has_checked
-                && let Some(warning) = pruning::warning(network).await
-            {
+            let pruned = OptionFuture::from((!self.has_checked).then(|| pruning::warning(network)));
+            let prefetched = join_all(accounts.iter().map(|account| published(network, *account)));
+            let (changes, pruned, _) = futures::join!(governance::read(network), pruned, prefetched);
+            pending = Some(changes.context("cannot read governance's pending changes")?);
+            if let Some(warning) = pruned.flatten() {
                 eprintln!("{WARNING}warning{WARNING:#}: {warning}");
             }
             for account in accounts {
