@@ -28,6 +28,9 @@ use crate::config::OperatorConfig;
 const ATTEMPTS: usize = 3;
 /// The pause between two attempts.
 const PAUSE: Duration = Duration::from_secs(1);
+/// Most blocks with state that are skipped too. A batch needs the state of its pin, which is earlier, and the endpoint drops
+/// more while the first batches are checked.
+const MARGIN_BLOCKS: u64 = 64;
 pub(crate) const NO_STATE: &str = "the endpoint lacks the state of that time, so give `--node-url` an archive node";
 
 /// The result for one operation. The order is by severity.
@@ -122,8 +125,12 @@ impl Verifier {
 
     /// The last one of these blocks whose batches cannot be checked for lack of state; `None` if the first one's can.
     pub(crate) async fn last_without_state(&self, from: u64, head: u64) -> Option<u64> {
-        if !self.lacks_state(from).await {
-            return None;
+        // Blocks are skipped for good, so a single error must not suffice.
+        for _ in 0..ATTEMPTS {
+            if !self.lacks_state(from).await {
+                return None;
+            }
+            tokio::time::sleep(PAUSE).await;
         }
         let (mut lacking, mut served) = (from, head);
         while lacking + 1 < served {
@@ -134,8 +141,7 @@ impl Verifier {
                 served = middle;
             }
         }
-        // A batch needs the state of its pin, which is earlier, and the endpoint drops more while the first ones are checked.
-        Some(lacking + head.saturating_sub(lacking) / 4)
+        Some(lacking + (head.saturating_sub(lacking) / 4).min(MARGIN_BLOCKS))
     }
 
     /// Whether the endpoint refuses the state before a block, although it serves the latest one's.

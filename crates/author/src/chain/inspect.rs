@@ -95,7 +95,8 @@ pub(crate) struct WorkflowStatus {
     pub reverts: Reverts,
 }
 
-/// Operations that only saved state, re-armed a crossing or discarded events.
+/// Operations that only saved state, re-armed a crossing or discarded events. Beyond the last two thousand, the count also
+/// includes those that ended a run.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Uncounted {
     pub count: u64,

@@ -49,7 +49,10 @@ async fn entry(network: &Network, decoder: &Decoder, mut report: Report) -> anyh
     let history = history(network, status, &mut summary).await;
     let diagnostics = for_dapp(report.findings.iter().map(Finding::diagnostic));
     // A dapp that shows only the hindrances must not pass an unchecked workflow as healthy.
-    let unread = report.findings.iter().filter(|found| matches!(found, Finding::Unread(_)));
+    let unread = report
+        .findings
+        .iter()
+        .filter(|found| matches!(found, Finding::Unread(_) | Finding::Unsupported(_) | Finding::UnknownLosses { .. }));
     let hindrances = for_dapp(report.hindrances().chain(unread).map(Finding::diagnostic));
     let hindrances = Vec::from_iter(hindrances.iter().map(sentence));
     let unconfirmed =

@@ -216,7 +216,7 @@ impl Rpc {
             testing_logs: Default::default(),
             evm: self.evm.clone(),
             mirrored: self.mirrored.clone(),
-            sharing: Some(Sharing::new(rpc.clone(), others)),
+            sharing: Some(Sharing::new(rpc.clone(), others, self.limits.concurrency)),
             ..*self
         })
     }
@@ -270,7 +270,12 @@ impl Rpc {
         }
     }
 
-    /// As [`Self::ask_all`], without waiting for other reads.
+    /// As [`Self::ask`], for a caller that waits for another answer than the one that it may have got before.
+    pub(crate) async fn ask_anew(&self, request: Request) -> Answer {
+        self.send_all(&[request]).await.pop().unwrap_or_else(|| Err(self.shape("no answer")))
+    }
+
+    /// As [`Self::ask_all`], without the batches and answers that reads share.
     pub(super) async fn send_all(&self, requests: &[Request]) -> Vec<Answer> {
         let own = futures::future::join_all(requests.iter().map(|request| self.answer(request))).await;
         let asked: Vec<&Request> =

@@ -7,10 +7,11 @@ use std::collections::HashMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use futures::FutureExt;
 use futures::channel::oneshot;
 use futures::future::{Shared, join_all};
-use futures::{FutureExt, StreamExt, stream};
 use parking_lot::Mutex;
+use tokio::sync::Semaphore;
 
 use crate::{Anchor, Answer, Request, Rpc, RpcError, yield_to_due_work};
 
@@ -45,6 +46,8 @@ type Awaited = Shared<oneshot::Receiver<Answer>>;
 pub(crate) struct Sharing {
     rpc: Weak<Rpc>,
     others: OtherUsers,
+    /// Limits the batches that are under way.
+    batches: Semaphore,
     waiting: Mutex<Vec<Asked>>,
     cache: Mutex<Cache>,
 }
@@ -56,8 +59,12 @@ struct Cache {
 }
 
 impl Sharing {
-    pub(super) fn new(rpc: Weak<Rpc>, others: OtherUsers) -> Self {
-        Self { rpc, others, waiting: Mutex::default(), cache: Mutex::default() }
+    pub(super) fn new(rpc: Weak<Rpc>, others: OtherUsers, connections: usize) -> Self {
+        let batches = Semaphore::new(match others {
+            OtherUsers::None => connections,
+            OtherUsers::Node => connections.div_ceil(4),
+        });
+        Self { rpc, others, batches, waiting: Mutex::default(), cache: Mutex::default() }
     }
 
     /// The answers, in order. If one of the requests is about the latest state, or has an effect, they are sent as they are.
@@ -101,6 +108,8 @@ impl Sharing {
     }
 
     async fn answer_batch(&self, rpc: &Rpc, batch: Vec<Asked>) {
+        // The semaphore is never closed.
+        let _permit = self.batches.acquire().await;
         if self.others == OtherUsers::Node {
             yield_to_due_work(rpc).await;
         }
@@ -115,10 +124,10 @@ impl Sharing {
 }
 
 impl Cache {
-    /// Keeps a result or a revert. Anything else is asked again the next time.
+    /// Keeps a result or a revert. Anything else, and a transaction that is in no block yet, is asked again the next time.
     fn settle(&mut self, request: &Request, answer: &Answer) {
         let bytes = match answer {
-            Ok(result) if result.get() != "null" => result.get().len(),
+            Ok(result) if result.get() != "null" && !result.get().contains(r#""blockHash":null"#) => result.get().len(),
             Err(RpcError::Reverted(data)) => data.len(),
             _ => {
                 self.answers.remove(request);
@@ -136,11 +145,7 @@ async fn answer_all(rpc: Arc<Rpc>, waiting: Vec<Asked>) {
     let Some(sharing) = &rpc.sharing else { return };
     let (searches, reads) = waiting.into_iter().partition(|(request, _)| request.method == "eth_getLogs");
     let batches = [in_batches(reads, rpc.batch()), in_batches(searches, SEARCHES_PER_BATCH)].into_iter().flatten();
-    let concurrency = match sharing.others {
-        OtherUsers::None => rpc.limits.concurrency,
-        OtherUsers::Node => rpc.limits.concurrency.div_ceil(4),
-    };
-    stream::iter(batches).for_each_concurrent(concurrency, |batch| sharing.answer_batch(&rpc, batch)).await;
+    join_all(batches.map(|batch| sharing.answer_batch(&rpc, batch))).await;
 }
 
 fn in_batches(mut waiting: Vec<Asked>, size: usize) -> Vec<Vec<Asked>> {

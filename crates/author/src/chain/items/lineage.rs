@@ -22,7 +22,6 @@ use crate::chain::history::Chains;
 use crate::chain::network::Network;
 use crate::chain::published::{self, Registered};
 use crate::chain::read_error::ReadError;
-use crate::chain::spent::Spent;
 use crate::chain::{index, logs, publication_time, recent, spent};
 use crate::model::payments::script;
 
@@ -151,11 +150,9 @@ async fn operations_of_runs(
     versions: &[WorkflowId],
     runs: usize,
 ) -> Result<Vec<(Occurrence, Share)>, RpcError> {
-    let Spent { mut latest, complete_from, .. } = spent::latest_operations(network, account, versions).await?;
-    latest.retain(|(occurrence, _)| occurrence.slot >= complete_from);
-    // The first of these may be in the middle of a run.
-    if complete_from == 0 || beginnings(&latest).len() > runs.saturating_add(1) {
-        return Ok(latest);
+    let spent = spent::latest_operations(network, account, versions).await?;
+    if spent.complete_from == 0 || beginnings(spent.without_gaps()).len() > runs.saturating_add(1) {
+        return Ok(spent.without_gaps().to_vec());
     }
     spent::all_operations(network, account, versions).await
 }

@@ -58,6 +58,11 @@ impl Spent {
         self.earlier.iter().filter(|((version, share), _)| counts(*version, *share)).map(|(_, count)| count).sum()
     }
 
+    /// The operations since the last one that is left out, oldest first. The first may be in the middle of a run.
+    pub(crate) fn without_gaps(&self) -> &[(Occurrence, Share)] {
+        &self.latest[self.latest.partition_point(|(occurrence, _)| occurrence.slot < self.complete_from)..]
+    }
+
     /// Lists the operations in a region's newest words until there are at least `limit`, and counts the others.
     fn add(&mut self, workflow: WorkflowId, region: Region, words: &Words, limit: usize) {
         let mut listed = 0;
@@ -87,7 +92,7 @@ fn shares(region: Region) -> &'static [(Share, U256)] {
     }
 }
 
-/// As many operations as a report needs. Time and memory do not grow with older ones.
+/// As many operations as a report needs. An older one costs only its bit.
 pub(super) async fn latest_operations(
     network: &Network,
     account: Address,

@@ -59,9 +59,11 @@ pub(super) fn is_about_funds(problem: &Finding) -> bool {
 fn missed(report: &Report, headroom: Option<Headroom>) -> Option<String> {
     let needs_owner =
         |found: &&Finding| matches!(found.code(), Code::WalletDetached | Code::GrantUnusable | Code::Suspended);
-    let text = match report.findings.iter().find(needs_owner) {
-        Some(problem) => format!("cannot run: {problem}"),
-        None => report.overdue()?.after_name().to_string(),
+    let text = match (report.findings.iter().find(needs_owner), report.overdue()) {
+        (Some(problem), _) => format!("cannot run: {problem}"),
+        (None, Some(overdue)) => overdue.after_name().to_string(),
+        // The chain does not show when a feed's run is due.
+        (None, None) => format!("cannot run: {}", report.facts.reported.iter().find(|found| found.is_error())?),
     };
     let exhausted = report.status.grant.as_ref().filter(|grant| grant.state == GrantState::Exhausted);
     let grant = exhausted.map_or_default(|grant| format!(". Its grant: {}", grant.in_words));

@@ -88,6 +88,10 @@ impl Case<'_> {
             Some(subject) => Box::pin(self.evaluate(subject, Session::Assumed, &Declared(steps), outcome)).await,
             None => Ok(None),
         };
+        let evaluated = evaluated.and_then(|evaluated| match evaluated.as_ref().map(|one| &one.evaluation) {
+            Some(Evaluation::Trouble(kind)) => Err(anyhow::anyhow!("the evaluation ends with {kind}")),
+            _ => Ok(evaluated),
+        });
         let usable = evaluated.as_ref().ok().and_then(Option::as_ref);
         (Box::pin(self.check(steps, usable, extent, decoder)).await, evaluated.err())
     }

@@ -28,8 +28,14 @@ impl Losses {
         code: &[u8],
         search: Search<'_>,
     ) {
-        let mut ends = beginnings(&chains.operations.latest);
-        ends.drain(..ends.len().saturating_sub(search.runs.min(MAX_RUNS_OF_EVENTS)));
+        let wanted = search.runs.min(MAX_RUNS_OF_EVENTS);
+        let mut ends = beginnings(chains.operations.without_gaps());
+        if chains.operations.complete_from > 0 {
+            // The first may be in the middle of a run, and the second lacks the beginning of the run before it.
+            ends.drain(..ends.len().min(2));
+            self.is_incomplete |= ends.len() < wanted;
+        }
+        ends.drain(..ends.len().saturating_sub(wanted));
         // Nothing is owed while a workflow is paused or has ended.
         ends.extend(matches!(status.state, State::Active | State::Resting).then_some(chains.slot));
         if chains.workflow.published_at == 0 {
