@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::B256;
-use anyhow::{Context, bail, ensure};
+use anyhow::{bail, ensure};
 use ditto_chain::{Batcher, ContractsConfig, Head, LATEST, Request, read_head};
 use ditto_daemon::stage::Deadline;
 use ditto_evaluator::{Evaluation, Ran, Refusal, Trailer, read_call_data, without_script};

@@ -63,7 +63,7 @@ cfg_select! {
         pub use batcher::{Batcher, in_shared_requests};
         pub use contracts::call_sequence::{CallSequence, StepResult};
         pub use rpc::clients::Clients;
-        pub use rpc::sharing::OtherUsers;
+        pub use rpc::client::sharing::OtherUsers;
         pub use evm::{OwnCalls, Sender, mirror};
         pub use rpc::gathering::Gathering;
         pub use blocks::heads::{Heads, head_arrival, next_opened, read_head, slot_opens, stall, subscribe_heads, unconfirmed_pin};

@@ -15,6 +15,7 @@ use crate::chain::block::Block;
 use crate::chain::logs::{FoundLogs, logs};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
+use crate::model::publication::Validity;
 use crate::model::tokens::Unit;
 use crate::model::units::{counted, grouped};
 use crate::model::{describe, due, publication};
@@ -97,13 +98,9 @@ pub(crate) async fn triggers(
                 // its own dates without them.
                 let next = match manifest.triggers.len() {
                     1 => due::next(manifest, &published, now, 3),
-                    _ => due::next_unpublished(
-                        std::slice::from_ref(one),
-                        due::Validity::default(),
-                        manifest.network,
-                        now,
-                        3,
-                    ),
+                    _ => {
+                        due::next_unpublished(std::slice::from_ref(one), Validity::default(), manifest.network, now, 3)
+                    }
                 };
                 let next = next.map(|next| {
                     format!(

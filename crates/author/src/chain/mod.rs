@@ -8,8 +8,6 @@ pub(crate) mod block_override;
 mod block_search;
 pub(crate) mod cache;
 pub(crate) mod chosen;
-#[cfg(not(target_family = "wasm"))]
-mod clients;
 pub(crate) mod cost;
 pub(crate) mod curated_calls;
 pub(crate) mod curators;

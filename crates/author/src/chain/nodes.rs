@@ -12,7 +12,7 @@ use serde_json::json;
 
 use crate::chain::block::Block;
 use crate::model::manifest::Manifest;
-use crate::system::PROGRAM;
+use crate::system::{self, PROGRAM};
 
 /// The chain id of anvil and the devnet: a network on the author's own machine.
 pub(crate) const DEVNET: u64 = 31_337;
@@ -29,11 +29,7 @@ pub(super) fn client(chain: u64, config: &ChainConfig) -> Result<Arc<Rpc>, RpcCo
     let mut config = ChainConfig { limits: for_commands(config.limits), ..config.clone() };
     // For traces of calls that fail.
     config.evm.calls = CallsAt::Auto;
-    cfg_select! {
-        // The package's host caches and batches the requests.
-        target_family = "wasm" => Rpc::new(chain, &config).map(Arc::new),
-        _ => crate::chain::clients::shared(chain, config),
-    }
+    system::client(chain, &config)
 }
 
 /// The limits for a command. Unlike a node, it has no slot's deadline, so it waits longer at a rate limit.

@@ -10,6 +10,7 @@ use crate::lint::{Hazard, Severity};
 use crate::model::due::DAY;
 use crate::model::grant::Grant;
 use crate::model::manifest::Manifest;
+use crate::model::publication::Validity;
 use crate::model::units::{counted, date};
 use crate::model::{due, funding, project, publication, sentence};
 
@@ -81,7 +82,7 @@ fn due_times(manifest: &Manifest, now: u64) -> Option<Vec<u64>> {
         return None;
     }
     let (after, until) = publication::window(manifest).ok()?;
-    let workflow = due::unpublished(&triggers, due::Validity { after, until });
+    let workflow = due::unpublished(&triggers, Validity { after, until });
     let mut from = now.max(after);
     let horizon = from + RUNS * 31 * DAY;
     let end = if until == 0 { horizon } else { until.min(horizon) };

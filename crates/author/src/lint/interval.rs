@@ -3,6 +3,7 @@
 use ditto_workflow::registry::triggers::{KIND_CRON, KIND_INTERVAL, Trigger};
 
 use crate::model::manifest::Manifest;
+use crate::model::publication::Validity;
 use crate::model::{due, publication};
 
 /// Due times that are compared: enough for a monthly schedule to include a February.
@@ -13,8 +14,7 @@ pub(crate) fn warning(manifest: &Manifest, now: u64) -> Option<String> {
     let interval = manifest.interval?;
     let mut schedules = publication::triggers(manifest).ok()?;
     schedules.retain(|trigger| matches!(trigger.kind, KIND_CRON | KIND_INTERVAL));
-    let times_from =
-        |start| due::next_unpublished(&schedules, due::Validity::default(), manifest.network, start, DUE_TIMES);
+    let times_from = |start| due::next_unpublished(&schedules, Validity::default(), manifest.network, start, DUE_TIMES);
     let mut times = times_from(now)?;
     // A search covers one year, which has only eleven gaps between monthly runs.
     times.extend(times_from(times.last()?.1.timestamp().unsigned_abs() + 1)?);

@@ -8,9 +8,9 @@ use ditto_workflow::registry::triggers::{Comparison, Condition, PublishedTrigger
 use serde_json::Value;
 
 use crate::model::decoder::{Decoder, bytes};
-use crate::model::due::Validity;
 use crate::model::manifest::{Manifest, TriggerTable};
 use crate::model::publication;
+use crate::model::publication::Validity;
 use crate::model::tokens::{Unit, counts_token};
 use crate::model::units::{counted, date};
 

@@ -13,25 +13,12 @@ use ditto_workflow::registry::triggers::{
 use ditto_workflow::registry::{Workflow, local_time};
 
 use crate::model::manifest::Manifest;
-use crate::model::publication;
+use crate::model::publication::{self, Validity};
 
 /// Seconds of a day.
 pub(crate) const DAY: u64 = 86_400;
 /// The length of the day on which clocks go forward.
 pub(crate) const SHORTEST_DAY: u64 = 23 * 3_600;
-
-/// The first and last second in which a workflow is valid. Zero is unbounded.
-#[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Validity {
-    pub after: u64,
-    pub until: u64,
-}
-
-impl Validity {
-    pub(crate) fn of(manifest: &Manifest) -> Self {
-        Self { after: manifest.valid_after.map_or(0, |at| at.0), until: manifest.valid_until.map_or(0, |at| at.0) }
-    }
-}
 
 /// A slot, and the time at which it begins.
 pub(crate) type DueSlot = (Slot, DateTime<Utc>);

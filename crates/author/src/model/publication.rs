@@ -14,7 +14,6 @@ use ditto_workflow::registry::triggers::{
 };
 
 use crate::model::document::{self, MILLISECONDS, TriggerKind};
-use crate::model::due::Validity;
 use crate::model::manifest::{AllowTable, Manifest, ManifestError, OnFailure, TriggerTable, selector};
 use crate::model::{calendar, crossing, limits, schedule, urgency};
 
@@ -382,6 +381,19 @@ pub(crate) fn event_filters(manifest: &Manifest) -> impl Iterator<Item = EventFi
         Ok(Trigger::Event(event)) => Some(*event),
         _ => None,
     })
+}
+
+/// The first and last second in which a workflow is valid. Zero is unbounded.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Validity {
+    pub after: u64,
+    pub until: u64,
+}
+
+impl Validity {
+    pub(crate) fn of(manifest: &Manifest) -> Self {
+        Self { after: manifest.valid_after.map_or(0, |at| at.0), until: manifest.valid_until.map_or(0, |at| at.0) }
+    }
 }
 
 #[cfg(test)]

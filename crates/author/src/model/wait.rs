@@ -7,10 +7,10 @@ use ditto_protocol::Chain;
 use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::{Wait, Workflow};
 
-use crate::model::due::{self, Validity};
 use crate::model::manifest::Manifest;
-use crate::model::publication;
+use crate::model::publication::Validity;
 use crate::model::units::grouped;
+use crate::model::{due, publication};
 
 /// A workflow with only those parts of a manifest that decide its waits, and whether it sleeps meanwhile. Invalid
 /// triggers are reported elsewhere.

@@ -11,9 +11,9 @@ use ditto_config::{ConfigError, Layers};
 // This module is the crate's facade for `ditto_host`, whose items differ between the targets.
 pub(crate) use ditto_host::*;
 #[cfg(not(target_family = "wasm"))]
-pub(crate) use native::{PROGRAM, compile_module, program_dirs, replace, run, trace};
+pub(crate) use native::{PROGRAM, client, compile_module, program_dirs, replace, run, trace};
 #[cfg(target_family = "wasm")]
-pub(crate) use wasm::{PROGRAM, compile_module, program_dirs, replace, run, trace};
+pub(crate) use wasm::{PROGRAM, client, compile_module, program_dirs, replace, run, trace};
 
 /// Whether this program has sockets, the operators' compiler and an EVM.
 pub(crate) const IS_NATIVE: bool = cfg!(not(target_family = "wasm"));

@@ -1,5 +1,7 @@
 //! The platform services of a native build.
 
+mod clients;
+
 use std::io::{Error, Result, Seek, Write};
 use std::path::Path;
 use std::process::Command;
@@ -8,6 +10,7 @@ use ditto_chain::{Request, Rpc};
 pub(crate) use ditto_keys::keystore::replace;
 pub(crate) use ditto_sandbox::compile_module;
 
+pub(crate) use self::clients::client;
 use super::{End, Output, TracedCall};
 
 /// What users type before a command's name.

@@ -2,8 +2,9 @@
 
 use std::io::Result;
 use std::path::Path;
+use std::sync::Arc;
 
-use ditto_chain::{Request, Rpc};
+use ditto_chain::{ChainConfig, Request, Rpc, RpcConfigError};
 use ditto_host::{host, rename, write};
 use ditto_sandbox_api::outcome::Outcome;
 use serde_json::json;
@@ -40,4 +41,9 @@ pub(crate) fn compile_module(code: &str, brackets: u32) -> std::result::Result<S
 /// The module has no EVM.
 pub(crate) async fn trace(_: &Rpc, _: &Request) -> Vec<TracedCall> {
     Vec::new()
+}
+
+/// A client of these endpoints. The host caches and batches its requests.
+pub(crate) fn client(chain: u64, config: &ChainConfig) -> std::result::Result<Arc<Rpc>, RpcConfigError> {
+    Rpc::new(chain, config).map(Arc::new)
 }

@@ -7,6 +7,7 @@
 //! one endpoint. A rate limit is waited for once no other endpoint is left.
 
 mod pin_agreement;
+pub(crate) mod sharing;
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -19,13 +20,13 @@ use parking_lot::RwLock;
 use serde_json::value::RawValue;
 
 use self::pin_agreement::Agreed;
+use self::sharing::{OtherUsers, Sharing};
 use crate::endpoint::block_proof::{BlockProofs, HISTORY};
 use crate::endpoint::health::Aside;
 use crate::endpoint::{Endpoint, EndpointSettings, Fault, Sending, batches, excluded, guards, next};
 use crate::evm::mirror::Mirror;
 use crate::evm::{Evm, OwnCalls};
 use crate::rpc::arrivals::Arrivals;
-use crate::rpc::sharing::{OtherUsers, Sharing};
 use crate::wire::behind::{is_behind, lag_pauses};
 use crate::wire::headers::Headers;
 use crate::wire::jsonrpc::{Reply, block_hash};
@@ -65,7 +66,7 @@ pub struct Rpc {
     /// Runs the queries of mirrors. Simulated chains deliver only the state that those watch.
     mirrored: Arc<Evm>,
     /// Set for a client that [`Self::sharing`] has made.
-    pub(super) sharing: Option<Sharing>,
+    sharing: Option<Sharing>,
 }
 
 /// What one endpoint's reply means for its request.
@@ -276,7 +277,7 @@ impl Rpc {
     }
 
     /// As [`Self::ask_all`], without the batches and answers that reads share.
-    pub(super) async fn send_all(&self, requests: &[Request]) -> Vec<Answer> {
+    async fn send_all(&self, requests: &[Request]) -> Vec<Answer> {
         let own = futures::future::join_all(requests.iter().map(|request| self.answer(request))).await;
         let asked: Vec<&Request> =
             requests.iter().zip(&own).filter(|(_, own)| own.is_none()).map(|(request, _)| request).collect();

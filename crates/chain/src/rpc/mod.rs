@@ -15,6 +15,5 @@ cfg_select! {
         pub(crate) mod endpoints;
         pub(crate) mod gathering;
         pub(crate) mod priority_queues;
-        pub(crate) mod sharing;
     }
 }

@@ -6,8 +6,7 @@ use ditto_sandbox_api::Call;
 use ditto_workflow::policy::Breach;
 
 use super::CheckedCalls;
-use super::refusal::run_name;
-use super::run_limit::{Cause, RunLimits};
+use super::run_limit::{Cause, RunLimits, run_name};
 use crate::chain::items;
 use crate::dry_run::evaluation::{Case, Evaluated, plain_calls};
 use crate::dry_run::payer::{self, Payer};

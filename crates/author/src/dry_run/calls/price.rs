@@ -5,8 +5,8 @@ use ditto_chain::RpcError;
 use ditto_evaluator::{Code, Diagnostic, Join, Severity};
 use ditto_workflow::policy::account;
 
-use super::refusal::run_name;
 use super::rehearse::Calls;
+use super::run_limit::run_name;
 use crate::chain::cost;
 use crate::chain::run_report::Cost;
 use crate::chain::sponsor::Sponsor;

@@ -4,17 +4,13 @@ use ditto_evaluator::{Code, Refusal};
 
 use super::list::WholeList;
 use super::rehearse::Rehearsed;
+use super::run_limit::run_name;
 use crate::chain::run_report::Trial;
 use crate::dry_run::evaluation::Evaluated;
 use crate::dry_run::evaluation::forecast::Forecast;
 use crate::dry_run::policy_check;
 use crate::model::decoder::Decoder;
 use crate::model::units::item_key;
-
-/// How messages refer to a run in progress, or to a predicted one.
-pub(super) fn run_name(has_begun: bool) -> &'static str {
-    if has_begun { "the run" } else { "the next run" }
-}
 
 /// Explains a refusal of calls that the policy allows. It takes the finding about the whole list that has the same cause.
 pub(super) fn explain(

@@ -5,7 +5,6 @@ use ditto_evaluator::{Code, Diagnostic, Item, Join, Key, Refusal, Spent, totals_
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::Policy;
 
-use super::refusal::run_name;
 use crate::model::sentence::Payments;
 use crate::model::tokens::Units;
 use crate::model::units::counted;
@@ -118,6 +117,11 @@ impl Stop {
         };
         Code::RunLimit.warning(message).with("key", key).remedy(Join::Sentence, remedy)
     }
+}
+
+/// How messages refer to a run in progress, or to a predicted one.
+pub(super) fn run_name(has_begun: bool) -> &'static str {
+    if has_begun { "the run" } else { "the next run" }
 }
 
 #[cfg(test)]

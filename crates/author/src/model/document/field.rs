@@ -3,10 +3,7 @@
 use alloy::primitives::Address;
 use serde_json::Value;
 
-use crate::model::document::values;
-
-/// Maximum number of characters of the document that an error shows.
-pub(super) const SHOWN: usize = 80;
+use crate::model::document::values::{self, SHOWN};
 
 /// Why a document cannot be imported.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

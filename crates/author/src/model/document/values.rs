@@ -5,7 +5,8 @@ use alloy::dyn_abi::{DynSolType, DynSolValue};
 use alloy::primitives::{Address, B256, I256, U256, keccak256};
 use serde_json::Value;
 
-use crate::model::document::field::SHOWN;
+/// Maximum number of characters of the document that an error shows.
+pub(super) const SHOWN: usize = 80;
 
 /// Maximum length of a number, including the sign and `0x`. Binary notation is not supported.
 const MAX_DIGITS: usize = 80;

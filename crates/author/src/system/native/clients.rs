@@ -11,9 +11,9 @@ thread_local! {
 }
 
 /// The client with these settings that is in use, or else a new one.
-pub(super) fn shared(chain: u64, config: ChainConfig) -> Result<Arc<Rpc>, RpcConfigError> {
+pub(crate) fn client(chain: u64, config: &ChainConfig) -> Result<Arc<Rpc>, RpcConfigError> {
     // These two settings do not concern a client.
-    let config = ChainConfig { contracts: None, pin_lag_seconds: 0, ..config };
+    let config = ChainConfig { contracts: None, pin_lag_seconds: 0, ..config.clone() };
     IN_USE.with_borrow_mut(|clients| {
         clients.retain(|(_, rpc)| rpc.strong_count() > 0);
         let mut same = clients.iter().filter(|(other, _)| *other == config).filter_map(|(_, rpc)| rpc.upgrade());

@@ -15,8 +15,10 @@ use tokio::sync::Semaphore;
 
 use crate::{Anchor, Answer, Request, Rpc, RpcError, yield_to_due_work};
 
-/// A read waits this long for others. It then continues only after its task has polled them, however long they compute.
+/// A batch is sent when no read has arrived for this long. A pause also lasts while the caller's task computes.
 const PAUSE: Duration = Duration::from_millis(1);
+/// Most pauses, so that a steady stream does not hold up the first read.
+const MAX_PAUSES: usize = 128;
 /// The cache is emptied when its requests and answers exceed this size. An account with 60 workflows takes a quarter of it.
 const MAX_BYTES: usize = 32 << 20;
 /// Most searches of logs in one batch. A slow one must not make many others time out.
@@ -78,7 +80,7 @@ impl Sharing {
         let awaited = requests.into_iter().zip(validities).map(|(request, validity)| self.ask(request, validity));
         let awaited = Vec::from_iter(awaited);
         if awaited.iter().any(|answer| answer.peek().is_none()) {
-            tokio::time::sleep(PAUSE).await;
+            self.wait_for_others().await;
             self.send_waiting();
         }
         let answers = join_all(awaited).await.into_iter();
@@ -95,6 +97,16 @@ impl Sharing {
         cache.answers.insert(request.clone(), (validity, awaited.clone()));
         self.waiting.lock().push((request, sender));
         awaited
+    }
+
+    async fn wait_for_others(&self) {
+        for _ in 0..MAX_PAUSES {
+            let before = self.waiting.lock().len();
+            tokio::time::sleep(PAUSE).await;
+            if self.waiting.lock().len() <= before {
+                return;
+            }
+        }
     }
 
     fn send_waiting(&self) {
