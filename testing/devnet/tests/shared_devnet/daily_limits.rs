@@ -12,7 +12,7 @@ const TRANSFER: &str = "transfer(address,uint256)";
 pub fn every_new_workflow_s_day_is_limited(shared: &SharedDevnet) {
     let command = format!("ditto-operator workflow publish --key {} --json", shared.key());
     let publish = |dir| shared.json(dir, &command);
-    let payee = Address::repeat_byte(0xd1);
+    let payee = Address::repeat_byte(0xda);
     let wait_for = |total| {
         shared.eventually("the payment", || (shared.devnet.wait(shared.devnet.tokens(payee)) == total).then_some(()));
     };

@@ -43,7 +43,7 @@ const FUNDS: u128 = 1_000 * 10_u128.pow(18);
 /// The network's own workflows: the first one fails, because its configuration allows it no reads, and the other one runs.
 const OWN: u64 = 2;
 /// Accounts for users.
-const USERS: u64 = 32;
+const USERS: u64 = 33;
 
 /// The running network.
 pub struct Devnet {
