@@ -195,9 +195,8 @@ fn is_seen_and_stopped(chain: &Chain<'_>, workflow: u64, other: &str) {
     let standing = call(&format!("status {workflow}"));
     assert!(!standing.status.success() && said(&standing).contains("cancelled"), "{}", said(&standing));
 
-    // Every session of the account, including the devnet's own.
-    let sessions = chain.sessions();
-    assert!(sessions > 1);
+    // The cancellation has closed the workflow's session, so only the devnet's own is left.
+    assert_eq!(chain.sessions(), 1);
     let revoked = call(&format!("revoke --account {} --key {key} --json", shared.account));
     assert!(revoked.status.success(), "{}", said(&revoked));
     assert_eq!(printed(&revoked)["account_calls"].as_array().unwrap().len(), 1, "one call ends them all");

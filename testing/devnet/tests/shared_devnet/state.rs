@@ -124,7 +124,7 @@ pub fn a_schedule_follows_its_time_zone(shared: &SharedDevnet) {
     let hour = SystemClock.now_ms() / 3_600_000 + 9;
     let schedule = format!("* {},{} 1-30,L * *", hour % 24, (hour + 1) % 24);
     shared.edit(NAME, "every = 1", &format!("cron = \"{schedule}\"\ntime_zone = \"Asia/Tokyo\""));
-    order.publish("");
+    order.publish("--accept schedule_too_often");
     shared.eventually("the payment", || (order.paid() == 1).then_some(()));
     assert_eq!(order.until("state", "done")["triggers"][0], format!("by the clock: {schedule} (Asia/Tokyo)"));
 }
