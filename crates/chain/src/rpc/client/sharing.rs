@@ -19,16 +19,16 @@ use crate::{Anchor, Answer, Request, Rpc, RpcError, yield_to_due_work};
 const PAUSE: Duration = Duration::from_millis(1);
 /// Most pauses, so that a steady stream does not hold up the first read.
 const MAX_PAUSES: usize = 128;
-/// The cache is emptied when its requests and answers exceed this size. An account with 60 workflows takes a quarter of it.
+/// The cache is emptied when its requests and answers exceed this size.
 const MAX_BYTES: usize = 32 << 20;
 /// Most searches of logs in one batch. A slow one must not make many others time out.
 const SEARCHES_PER_BATCH: usize = 16;
 
-/// Who else uses a client's endpoints.
+/// Whether a running node uses the same endpoints.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OtherUsers {
     None,
-    /// Its requests go first, and it keeps most connections.
+    /// The node's requests have priority, and this client uses at most a quarter of the connections.
     Node,
 }
 
