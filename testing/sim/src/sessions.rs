@@ -7,7 +7,7 @@ use alloy::sol_types::{SolCall, SolValue};
 use ditto_chain::bindings::registry::WorkflowRegistry::saveStateCall;
 use ditto_model::Version;
 use ditto_workflow::curated::Follow;
-use ditto_workflow::policy::{Policy, Rule};
+use ditto_workflow::policy::{PER_FOLLOWER, Policy, Rule};
 
 use crate::chain::REGISTRY;
 use crate::chain::token::{GRANTS, OTHER_TOKEN, TOKEN, redeemDelegationsCall, transferCall};
@@ -39,10 +39,14 @@ pub fn signed(session: Address) -> Option<Bytes> {
     })
 }
 
-/// The code and the policy of a release.
+/// The code and the policy of a release. Every second one leaves the token's address to its followers.
 #[must_use]
 pub fn release(number: u64, max_value: u64) -> [Bytes; 2] {
-    [format!("{RELEASE}{number}").into_bytes().into(), policy(max_value).abi_encode().into()]
+    let mut policy = policy(max_value);
+    for rule in policy.rules.iter_mut().filter(|rule| rule.target == TOKEN && number % 2 == 1) {
+        rule.target = PER_FOLLOWER;
+    }
+    [format!("{RELEASE}{number}").into_bytes().into(), policy.abi_encode().into()]
 }
 
 /// The number of the release with this code.

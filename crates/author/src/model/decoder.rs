@@ -8,7 +8,7 @@ use alloy::json_abi::{Error, Event, Function, Param};
 use alloy::primitives::{B256, I256, U256, hex};
 use alloy::sol_types::{Panic, Revert, SolError};
 use ditto_chain::refusal_in_words;
-use ditto_workflow::policy::Rule;
+use ditto_workflow::policy::{PER_FOLLOWER, Rule};
 use serde_json::Value;
 
 use crate::model::declared::function_of;
@@ -184,10 +184,13 @@ impl Decoder {
 
     /// Names the calls that a policy's rules allow, such as `harvest() on 0x…`.
     pub(crate) fn rules(&self, rules: &[&Rule]) -> String {
-        let named = |rule: &&Rule| match self.signature(rule.selector.0) {
-            _ if rule.selector.is_zero() => format!("transfers of ether to {}", rule.target),
-            Some(signature) => format!("{signature} on {}", rule.target),
-            None => format!("{} on {}", rule.selector, rule.target),
+        let named = |rule: &&Rule| {
+            let target = rule_target(rule.target);
+            match self.signature(rule.selector.0) {
+                _ if rule.selector.is_zero() => format!("transfers of ether to {target}"),
+                Some(signature) => format!("{signature} on {target}"),
+                None => format!("{} on {target}", rule.selector),
+            }
         };
         let mut shown = Vec::from_iter(rules.iter().take(SHOWN_ELEMENTS).map(named));
         if rules.len() > SHOWN_ELEMENTS {
@@ -433,6 +436,11 @@ fn signature_literals(code: &str) -> Vec<String> {
         }
     }
     found
+}
+
+/// The target of a policy's rule, as text.
+pub(crate) fn rule_target(target: Address) -> String {
+    if target == PER_FOLLOWER { "the address that each follower names for it".to_owned() } else { target.to_string() }
 }
 
 #[cfg(test)]

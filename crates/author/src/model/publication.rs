@@ -6,7 +6,7 @@ use alloy::primitives::{Address, FixedBytes};
 use alloy::sol_types::SolValue;
 use ditto_protocol::paymaster::{MAX_PAYMASTER_DATA, Paymaster};
 use ditto_protocol::task::WorkflowId;
-use ditto_workflow::policy::{Policy, Rule, rule_of_paymaster};
+use ditto_workflow::policy::{PER_FOLLOWER, Policy, Rule, rule_of_paymaster};
 use ditto_workflow::registry::crossing::CrossingOption;
 use ditto_workflow::registry::options;
 use ditto_workflow::registry::triggers::{
@@ -185,6 +185,21 @@ pub(crate) fn policy(manifest: &Manifest) -> Result<Policy, ManifestError> {
     if size > MAX_POLICY {
         let problem = format!("the policy has {size} bytes, the registry takes {MAX_POLICY}: allow fewer calls");
         return Err(ManifestError::new("policy.allow", problem));
+    }
+    Ok(policy)
+}
+
+/// The policy that a curator announces.
+///
+/// # Errors
+/// As [`policy`].
+pub(crate) fn curated_policy(manifest: &Manifest) -> Result<Policy, ManifestError> {
+    let mut policy = policy(manifest)?;
+    for allow in manifest.policy.allow.iter().filter(|allow| allow.per_follower) {
+        let is_named = |rule: &&mut Rule| rule.target == allow.target && selector(allow) == Ok(rule.selector);
+        for rule in policy.rules.iter_mut().filter(is_named) {
+            rule.target = PER_FOLLOWER;
+        }
     }
     Ok(policy)
 }

@@ -31,6 +31,7 @@ pub(crate) fn policy(policy: &Policy) -> PolicyTable {
         max_value: Amount(rule.maxValue.min(policy.maxValuePerOp)),
         bounds: serde_json::Map::new(),
         budget: None,
+        per_follower: false,
     });
     PolicyTable {
         max_value: Amount(policy.maxValuePerOp),

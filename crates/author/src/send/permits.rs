@@ -10,7 +10,7 @@ use crate::chain::headroom::Headroom;
 use crate::chain::rehearsal::Change;
 use crate::dry_run::expected::Expected;
 use crate::model::amount::{Amount, ether};
-use crate::model::decoder::Decoder;
+use crate::model::decoder::{self, Decoder};
 use crate::model::grant::MANAGER;
 use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::{AllowTable, Manifest};
@@ -267,14 +267,15 @@ impl Permits {
 #[must_use]
 pub(crate) fn allowed(allow: &AllowTable, decoder: &Decoder) -> String {
     let value = ether(allow.max_value);
+    let target = decoder::rule_target(allow.target);
     let Some(call) = &allow.call else {
-        return format!("transfers of ether to {}, {value} each at most", allow.target);
+        return format!("transfers of ether to {target}, {value} each at most");
     };
     let by_selector = || decoder.signature(crate::model::manifest::selector(allow).ok()?.0);
     let name = crate::model::manifest::function(call).map(|function| function.signature()).or_else(by_selector);
     let name = name.unwrap_or_else(|| call.clone());
     let with = if allow.max_value.0.is_zero() { String::new() } else { format!(", with {value} each at most") };
-    format!("{name} of {}{with}", allow.target)
+    format!("{name} of {target}{with}")
 }
 
 #[cfg(test)]

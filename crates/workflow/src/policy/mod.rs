@@ -10,11 +10,14 @@
 
 pub mod account;
 
-use alloy::primitives::{Address, FixedBytes, U256};
+use alloy::primitives::{Address, FixedBytes, U256, address};
 use alloy::sol;
 use alloy::sol_types::{SolCall, SolValue};
 use ditto_protocol::paymaster::validatePaymasterUserOpCall;
 use ditto_sandbox_api::Call;
+
+/// As the target of a curator's rule: each contract on which the follower's own policy allows the rule's function.
+pub const PER_FOLLOWER: Address = address!("d17700000000000000000000000000000000000f");
 
 sol! {
     /// An allowed call.
@@ -120,19 +123,20 @@ impl Policy {
 
     /// The intersection of a curator's policy with the `outer` one, which the owner signed. If `outer` has no rules for
     /// calls, it only limits value, gas and fee. The owner alone names paymasters, because they belong to the workflow.
+    /// So does the owner name the contracts of a rule for [`PER_FOLLOWER`].
     #[must_use]
     pub fn within(&self, outer: &Self) -> Self {
         let (paymasters, calls): (Vec<&Rule>, Vec<&Rule>) = outer.rules.iter().partition(|rule| rule.names_paymaster());
-        let narrowed = |rule: &Rule| {
-            let same = |other: &&&Rule| other.target == rule.target && other.selector == rule.selector;
-            let max_value = match calls.iter().find(same) {
-                Some(outer) => outer.maxValue,
-                None if calls.is_empty() => U256::MAX,
-                None => return None,
-            };
-            Some(Rule { maxValue: rule.maxValue.min(max_value), ..rule.clone() })
+        let narrowed = |rule: &Rule| -> Vec<Rule> {
+            let is_per_follower = rule.target == PER_FOLLOWER;
+            if calls.is_empty() && !is_per_follower {
+                return vec![rule.clone()];
+            }
+            let same = |own: &&&Rule| own.selector == rule.selector && (is_per_follower || own.target == rule.target);
+            let lower = |own: &&Rule| Rule { target: own.target, maxValue: rule.maxValue.min(own.maxValue), ..*rule };
+            calls.iter().filter(same).map(lower).collect()
         };
-        let rules = self.rules.iter().filter(|rule| !rule.names_paymaster()).filter_map(narrowed);
+        let rules = self.rules.iter().filter(|rule| !rule.names_paymaster()).flat_map(narrowed);
         Self {
             rules: rules.chain(paymasters.into_iter().cloned()).collect(),
             maxValuePerOp: self.maxValuePerOp.min(outer.maxValuePerOp),
@@ -223,6 +227,16 @@ mod tests {
         assert_eq!(policy.check_paymaster(TOKEN), Err(Breach::Paymaster(TOKEN)), "it may only be called");
         policy.rules.push(rule_of_paymaster(TOKEN));
         assert_eq!((policy.check_paymaster(TOKEN), policy.check_paymaster(ACCOUNT).is_ok()), (Ok(()), false));
+    }
+
+    #[test]
+    fn a_follower_names_its_own_contract() {
+        let rule = |target, selector| Rule { target, selector: FixedBytes([selector; 4]), maxValue: U256::ZERO };
+        let with = |rules| Policy { rules, ..policy() };
+        let curated = with(vec![rule(PER_FOLLOWER, 1), rule(TOKEN, 2)]);
+        let own = with(vec![rule(ACCOUNT, 1), rule(ACCOUNT, 2), rule(ACCOUNT, 3)]);
+        assert_eq!(curated.within(&own).rules, [rule(ACCOUNT, 1)]);
+        assert_eq!(curated.within(&with(Vec::new())).rules, [rule(TOKEN, 2)], "it never stands for any contract");
     }
 
     #[test]

@@ -86,7 +86,7 @@ impl Curated<'_> {
                 build(&Project { code, declared: None, manifest, ..project.clone() })?
             }
         };
-        let policy = publication::policy(&project.manifest)?;
+        let policy = publication::curated_policy(&project.manifest)?;
         let steps = self.transactions(&built, &policy).await?;
         if !steps.is_empty() {
             let block = &self.network.block;

@@ -3,7 +3,7 @@
 use alloy::primitives::U256;
 use ditto_evaluator::{Diagnostic, Join};
 use ditto_sandbox_api::Call;
-use ditto_workflow::policy::{Policy, Rule};
+use ditto_workflow::policy::{PER_FOLLOWER, Policy, Rule};
 
 /// The policies of a workflow that follows a curator.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,7 +39,7 @@ impl FollowedPolicy {
 
     /// Whose policy refuses the run; `None` if both allow it.
     pub(crate) fn refuser(&self, demand: Demand<'_>) -> Option<Refuser> {
-        // To check the follower's limits alone, apply them to a curator's policy that allows exactly these calls.
+        // To check one policy alone, combine it with one that allows exactly these calls.
         let rule = |call: &Call| Rule {
             target: call.to.into(),
             selector: call.data.first_chunk::<4>().map_or_default(Into::into),
@@ -52,7 +52,7 @@ impl FollowedPolicy {
                 || policy.maxCallGas < u128::from(demand.call_gas)
                 || policy.maxFeePerGas < demand.fee_per_gas
         };
-        match (refuses(&self.curator), refuses(&open.within(&self.follower))) {
+        match (refuses(&self.curator.within(&open)), refuses(&open.within(&self.follower))) {
             (true, true) => Some(Refuser::Both),
             (true, false) => Some(Refuser::Curator),
             (false, true) => Some(Refuser::Follower),
@@ -75,7 +75,8 @@ impl FollowedPolicy {
             own.iter().any(|own| own.selector == rule.selector) && own.iter().all(|own| own.target != rule.target)
         };
         let added = self.curator.rules.iter().filter(move |rule| !has_rule(earlier, rule));
-        added.filter(move |rule| self.follower.allows_calls() && !has_rule(&in_force, rule) && !is_for_others(rule))
+        let needs_own_rule = |rule: &Rule| self.follower.allows_calls() || rule.target == PER_FOLLOWER;
+        added.filter(move |rule| needs_own_rule(rule) && !has_rule(&in_force, rule) && !is_for_others(rule))
     }
 }
 

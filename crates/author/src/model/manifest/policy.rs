@@ -61,6 +61,10 @@ pub struct AllowTable {
     /// Maximum amount that all such calls may spend. The chain enforces it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub budget: Option<BudgetTable>,
+    /// For `curate`: allows the function on the contracts that each follower's own entries name for it. `target` then
+    /// serves only the curator's dry runs.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub per_follower: bool,
 }
 
 /// The `budget` of an allowed call, in the smallest unit of its token.
@@ -144,7 +148,14 @@ impl AllowTable {
     /// Allows a call with any arguments, and without ether.
     pub(crate) fn new(target: Address, call: &str) -> Self {
         let bounds = serde_json::Map::new();
-        Self { target, call: Some(call.into()), max_value: Amount::default(), bounds, budget: None }
+        Self {
+            target,
+            call: Some(call.into()),
+            max_value: Amount::default(),
+            bounds,
+            budget: None,
+            per_follower: false,
+        }
     }
 
     /// The function that it allows, if it names one by its signature.
