@@ -24,7 +24,7 @@ const [root, mode] = process.argv.slice(2);
 const contracts = [
   "AttestationCenter", "OBLS", "DittoHook", "DittoValidatorModule", "DailyBudgets", "WorkflowRegistry", "Curators",
   "DittoEntryPoint", "ProtocolFees", "OblsRestaking", "RecurringVault", "AccountWorkflows", "CuratedCalls", "CuratedVault",
-  "DittoAccount", "DittoAccountFactory", "CallEach", "CallMeter", "CallSequence", "ItemMeter", "DryRun", "SubmitProbe", "RunMeter", "RegistryScan",
+  "DittoAccount", "DittoAccountFactory", "CallEach", "CallsInOrder", "CallMeter", "CallSequence", "ItemMeter", "DryRun", "SubmitProbe", "RunMeter", "RegistryScan",
   "OccurrenceCounter", "DemoToken", "DemoOracle", "DemoVault", "DemoPool", "DemoUpkeep", "Mischief",
   "AvsGovernance", "InternalTaskHandler", "Rewards", "ChallengeManager", "Slasher", "StakePowers", "StakerPayments",
   "DevnetAllocationManager", "DevnetDelegationManager", "DevnetAVSDirectory", "DevnetStrategy", "DevnetRewardsCoordinator",

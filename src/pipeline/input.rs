@@ -5,7 +5,9 @@ use ditto_evaluator::Progress;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::{NetworkConfig, reads_chain};
 use ditto_protocol::task::Occurrence;
+use ditto_protocol::terms::Terms;
 use ditto_sandbox::Input;
+use ditto_workflow::calls::RunTerms;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::slot::seed;
 use ditto_workflow::state::Store;
@@ -22,7 +24,7 @@ pub struct SlotInput {
     chains: Vec<u64>,
     target_chain: u64,
     registry: Address,
-    priority_fee_wei: u64,
+    terms: Terms,
 }
 
 impl SlotInput {
@@ -37,7 +39,7 @@ impl SlotInput {
             chains: chains.collect(),
             target_chain: network.target_chain,
             registry,
-            priority_fee_wei: context.terms.priority_fee_wei,
+            terms: context.terms,
         }
     }
 
@@ -55,9 +57,15 @@ impl SlotInput {
             chains: self.chains.clone(),
             additions: workflow.keeps_state().then(|| store.addition(self.target_chain, None)).into_iter().collect(),
             args_json: workflow.script_args().to_owned(),
-            priority_fee_wei: self.priority_fee_wei,
+            priority_fee_wei: self.terms.priority_fee_wei,
             ..Input::default()
         }
+    }
+
+    /// What a workflow's script needs to estimate its cost.
+    #[must_use]
+    pub fn run_terms(&self, workflow: &Workflow) -> RunTerms {
+        RunTerms::new(self.target_chain, self.terms, workflow)
     }
 }
 

@@ -8,11 +8,10 @@ use ditto_protocol::network::NetworkConfig;
 use ditto_sandbox::{
     Busy, Event, Input, Job, Limits, Observed, Outcome, ReadReply, ReadRequest, Reads, Report, Sandbox,
 };
+use ditto_workflow::calls::RunTerms;
 use ditto_workflow::reads::Reader;
 use parking_lot::Mutex;
-use tokio::runtime::Handle;
 use tokio::sync::oneshot;
-use tracing::Span;
 
 use crate::load::control::{LoadControl, Suspended};
 use crate::load::costs::Costs;
@@ -130,7 +129,8 @@ impl DueScript<'_> {
         limits.wall_ms = limits.wall_ms.saturating_add(context.delay().waiting().as_millis() as u64);
         // A run that ends after the last possible vote is useless, and would use the next slot's capacity.
         let job = Job { code: code.clone(), input, limits, until: context.results_until.instant() };
-        let reader = Reader { reads: context.reads.clone(), runtime: Handle::current(), span: Span::current() };
+        let reader =
+            Reader::new(context.reads.clone(), RunTerms::new(self.network.target_chain, context.terms, workflow));
         let reader = SuspendingReader { reader, control, suspended: Mutex::default() };
         let (done, ended) = oneshot::channel();
         // The receiver is gone only when the stage was stopped.

@@ -263,7 +263,7 @@ impl Entry {
 
     /// Watches the reads of a run that returned nothing.
     pub(super) fn watch_script(&mut self, reads: &mut Reads, run_reads: Vec<(ReadRequest, [u8; 32])>, payer: Payer) {
-        let parse = |(request, hash): (ReadRequest, _)| Some((request.chain_id, query_of(request.read().ok()?)?, hash));
+        let parse = |(request, hash): (ReadRequest, _)| Some((request.chain_id, query_of(&request)?, hash));
         let queries: Option<Vec<_>> = run_reads.into_iter().map(parse).collect();
         let watch = |(chain, query, hash)| (reads.watched.add(chain, query, payer), hash);
         let script = queries.map(|queries| queries.into_iter().map(watch).collect());

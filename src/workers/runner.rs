@@ -9,11 +9,9 @@ use ditto_daemon::stage::Deadline;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_sandbox::{Job, Observed, Outcome, Report, Sandbox};
-use ditto_workflow::reads::{ReadCache, Reader};
+use ditto_workflow::reads::{ReadCache, Reader, SlotReads};
 use ditto_workflow::registry::{Code, Registry, Workflow, declared_calls};
-use tokio::runtime::Handle;
 use tokio::sync::{Mutex, Semaphore, mpsc};
-use tracing::Span;
 
 use super::assign::mix;
 use super::wire::{Idle, Request, SlotView};
@@ -92,7 +90,6 @@ impl Runner {
             }
         }
         let reads = Arc::new(self.reads.slot(slot.input.slot, &slot.pins));
-        let reader = Arc::new(Reader { reads, runtime: Handle::current(), span: Span::current() });
         for chunk in self.fair_order(published, &slot).chunks(CODE_CHUNK) {
             let hashes = chunk.iter().map(|workflow| workflow.code_hash).collect();
             let codes = self.registry.lock().await.0.running(&self.target, hashes, &slot.head, until).await;
@@ -102,7 +99,7 @@ impl Runner {
                 }
                 match codes.get(&workflow.code_hash) {
                     Some(Ok(code)) if declared_calls(&code.bytes).is_some() => report(workflow.id, RunResult::Active),
-                    Some(Ok(code)) => self.submit(workflow, code, &slot, &reader, until, results.clone()).await,
+                    Some(Ok(code)) => self.submit(workflow, code, &slot, &reads, until, results.clone()).await,
                     _ => report(workflow.id, RunResult::Failed),
                 }
             }
@@ -126,7 +123,7 @@ impl Runner {
         workflow: &Workflow,
         code: &Code,
         slot: &SlotView,
-        reader: &Arc<Reader>,
+        reads: &Arc<SlotReads>,
         until: Deadline,
         results: Results,
     ) {
@@ -149,7 +146,8 @@ impl Runner {
                 drop(sender.try_send((id, RunResult::from_report(report, may_sleep))));
             }
         });
-        if self.sandbox.submit_observed(job, reader.clone(), done).is_err() {
+        let reader = Reader::new(reads.clone(), slot.input.run_terms(workflow));
+        if self.sandbox.submit_observed(job, Arc::new(reader), done).is_err() {
             drop(results.try_send((id, RunResult::Failed)));
         }
     }

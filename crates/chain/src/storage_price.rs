@@ -82,7 +82,7 @@ impl Rpc {
 }
 
 /// An unused address, where calls place code by state override.
-const PROBE_ADDRESS: Address = address!("d177000000000000000000000000000000000001");
+pub const PROBE_ADDRESS: Address = address!("d177000000000000000000000000000000000001");
 
 pub(crate) fn price_probe(block: B256) -> Request {
     let call = serde_json::json!([

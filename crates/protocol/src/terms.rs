@@ -8,6 +8,7 @@
 use alloy_core::primitives::{Address, Bytes, U256, address};
 use alloy_core::sol;
 use alloy_core::sol_types::SolCall;
+use serde::{Deserialize, Serialize};
 
 use crate::chains::Chain;
 pub use crate::chains::DataPrice;
@@ -28,7 +29,7 @@ sol! {
 }
 
 /// The terms of a slot's operations.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Terms {
     /// Gas for an operation's validation.
     pub verification_gas: u64,

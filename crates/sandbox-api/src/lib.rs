@@ -4,12 +4,14 @@
 #![cfg_attr(not(any(test, target_family = "wasm")), warn(unused_crate_dependencies))]
 #![warn(unreachable_pub)]
 
+pub mod calls;
 pub mod event;
 pub mod job;
 pub mod limits;
 mod nesting;
 pub mod outcome;
 pub mod read;
+pub mod rounds;
 
 pub use event::Event;
 pub use job::{ReadAnswer, ReadReply, ReadRequest, Reads};

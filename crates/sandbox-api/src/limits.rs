@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::calls::MULTICALL;
+
 /// Limits of one run. `SandboxConfig::limits` has the maximum values: a job may request less, never more. Only
 /// the wall clock has a separate maximum (`SandboxConfig::longest_wall_ms`), see [`Limits::times`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
@@ -13,9 +15,9 @@ pub struct Limits {
     pub memory_bytes: u64,
     /// Most chain reads.
     pub reads: u32,
-    /// Most bytes of one read's method and parameters together.
+    /// Most bytes of one read's method and parameters together. A `multicall` may have 16 times as many.
     pub read_request_bytes: u32,
-    /// Most bytes of one read's answer, as JSON. A longer one fails the read.
+    /// Most bytes of one read's answer, as JSON. A longer one fails the read. A `multicall`'s may have four times as many.
     pub read_answer_bytes: u32,
     /// Most bytes of the returned calls: 52 per call (address and value), plus its calldata.
     pub output_bytes: u32,
@@ -48,6 +50,16 @@ impl Default for Limits {
 }
 
 impl Limits {
+    /// Most bytes of the method and parameters of a read with this method.
+    pub fn request_bytes(&self, method: &str) -> usize {
+        self.read_request_bytes as usize * if method == MULTICALL { 16 } else { 1 }
+    }
+
+    /// Most bytes of its answer.
+    pub fn answer_bytes(&self, method: &str) -> usize {
+        self.read_answer_bytes as usize * if method == MULTICALL { 4 } else { 1 }
+    }
+
     /// The same limits with `factor` times the wall clock. Attesters give a run more time than performers do, so
     /// that a slower machine does not cause a disagreement.
     pub fn times(&self, factor: u32) -> Limits {

@@ -107,6 +107,8 @@ pub struct Report {
     /// answers in the order of its requests, one at a time, so this depends on the answers and not on their timing.
     /// All are 3 when the host ended the run (`TimedOut`, `Crashed`).
     pub reads: Vec<(ReadRequest, [u8; 32])>,
+    /// How many round trips its reads take, one after another: see [`crate::rounds`].
+    pub rounds: u32,
     pub logs: Vec<String>,
     /// Time from the child's start to its outcome.
     pub wall: Duration,
@@ -122,6 +124,7 @@ impl Report {
         Report {
             outcome,
             reads: Vec::new(),
+            rounds: 0,
             logs: Vec::new(),
             wall: Duration::ZERO,
             cpu: Duration::ZERO,

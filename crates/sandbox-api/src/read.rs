@@ -12,6 +12,8 @@
 //! | `Block` | `eth_getBlockByNumber` | `[]` for the pin's, `[number]` for an older one | [`BLOCK_FIELDS`], or `null`: beyond the pin |
 //! | `Logs` | `eth_getLogs` | `[{"address","topics","fromBlock"?,"toBlock"?}]` | array of [`LOG_FIELDS`] by block and index, or `null`: see [`Read::log_range`] |
 //!
+//! [`crate::calls`] has the reads that execute several calls.
+//!
 //! `null` is a valid answer: it follows from the request and the pin alone, so every operator returns it, and the
 //! workflow gets an exception that it may catch.
 
@@ -73,6 +75,14 @@ pub enum Read {
         to: Address,
         data: Bytes,
     },
+    /// A call with other code at some addresses. Runs cannot request it: the host answers [`crate::calls`] with it.
+    CallWith {
+        from: Address,
+        to: Address,
+        data: Bytes,
+        gas: u64,
+        codes: Vec<(Address, Bytes)>,
+    },
     /// One of the state reads above, at the given block.
     Past {
         number: u64,
@@ -99,7 +109,7 @@ pub enum Read {
 impl Read {
     pub fn method(&self) -> &'static str {
         match self {
-            Read::Call { .. } | Read::CallFrom { .. } => "eth_call",
+            Read::Call { .. } | Read::CallFrom { .. } | Read::CallWith { .. } => "eth_call",
             Read::Past { read, .. } => read.method(),
             Read::Balance { .. } => "eth_getBalance",
             Read::Code { .. } => "eth_getCode",
@@ -114,7 +124,7 @@ impl Read {
     pub fn params(&self) -> String {
         match self {
             Read::Call { to, data } => format!(r#"[{{"to":"{to:#x}","data":"{data}"}}]"#),
-            Read::CallFrom { from, to, data } => {
+            Read::CallFrom { from, to, data } | Read::CallWith { from, to, data, .. } => {
                 format!(r#"[{{"from":"{from:#x}","to":"{to:#x}","data":"{data}"}}]"#)
             }
             Read::Past { number, read } => {

@@ -136,13 +136,13 @@ impl Wire {
 
 impl Port for Wire {
     fn read(&mut self, chain_id: u64, method: &str, params: &str) {
-        if method.len() + params.len() > self.limits.read_request_bytes as usize {
-            self.end(Outcome::BadOutput {
-                message: format!("a read's parameters exceed {} bytes", self.limits.read_request_bytes),
-            });
+        let limit = self.limits.request_bytes(method);
+        if method.len() + params.len() > limit {
+            let message = format!("a read's parameters exceed {limit} bytes: read less at once");
+            self.end(Outcome::BadOutput { message });
         }
         self.asked += 1;
-        message::write_read(&mut self.unsent, chain_id, method, params);
+        message::write_read(&mut self.unsent, chain_id, self.consumed, method, params);
         if self.unsent.len() >= UNSENT {
             self.flush();
         }

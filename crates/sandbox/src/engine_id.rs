@@ -22,7 +22,7 @@ pub(crate) const LIBM: &str = "0.2.16";
 /// Increment this when a run could end differently, because of changes to the SDK, its native half, the compiler's
 /// checks, the handling of reads, or the counting of output. A test detects changed sources; only a human can tell
 /// whether results change.
-const REVISION: u32 = 1;
+const REVISION: u32 = 2;
 
 /// The identity of the engine: keccak256 over everything that can affect a run's outcome. That includes
 /// our own rules, the versions of engine, compiler, ABI coder and mathematics, and the sandbox's limits. It

@@ -3,6 +3,7 @@
 //! All messages of a child are parsed here, with the job's limits: a message that an honest child could not send is
 //! an error, and the host kills its sender.
 
+use ditto_sandbox_api::calls::MULTICALL;
 use thiserror::Error;
 
 use crate::{
@@ -42,6 +43,8 @@ pub(crate) enum MessageError {
 pub enum FromChild {
     Read {
         chain_id: u64,
+        /// The number of answers that the run had consumed by then.
+        consumed: u32,
         method: String,
         params: String,
     },
@@ -71,7 +74,7 @@ pub fn frame_bound(limits: &Limits) -> usize {
     // Each call has a length of four bytes in addition to its 52 of output, hence the additional eighth.
     let output = limits.output_bytes as usize;
     let largest =
-        (output + output / 8).max(limits.read_request_bytes as usize).max(limits.log_line_bytes as usize).max(4_096);
+        (output + output / 8).max(limits.request_bytes(MULTICALL)).max(limits.log_line_bytes as usize).max(4_096);
     largest + 64
 }
 
@@ -205,9 +208,10 @@ pub(crate) fn read_answer(tag: u8, payload: &[u8]) -> Option<(u8, &[u8])> {
     Some((*kind, body))
 }
 
-pub fn write_read(out: &mut Vec<u8>, chain_id: u64, method: &str, params: &str) {
+pub fn write_read(out: &mut Vec<u8>, chain_id: u64, consumed: u32, method: &str, params: &str) {
     let length = u16::try_from(method.len()).unwrap_or(u16::MAX);
-    frame::write(out, READ, &[&chain_id.to_le_bytes(), &length.to_le_bytes(), method.as_bytes(), params.as_bytes()]);
+    let head = [&chain_id.to_le_bytes()[..], &consumed.to_le_bytes(), &length.to_le_bytes()].concat();
+    frame::write(out, READ, &[&head, method.as_bytes(), params.as_bytes()]);
 }
 
 pub fn write_log(out: &mut Vec<u8>, line: &str) {
@@ -274,15 +278,18 @@ pub(crate) fn from_child(tag: u8, payload: &[u8], limits: &Limits) -> Result<Fro
         READ => {
             let short = MessageError::Malformed("read");
             let Some((chain, rest)) = payload.split_first_chunk::<8>() else { return Err(short) };
+            let Some((consumed, rest)) = rest.split_first_chunk::<4>() else { return Err(short) };
             let Some((length, rest)) = rest.split_first_chunk::<2>() else { return Err(short) };
-            if rest.len() > limits.read_request_bytes as usize {
-                return Err(MessageError::Limit("read"));
-            }
             let Some((method, params)) = rest.split_at_checked(u16::from_le_bytes(*length) as usize) else {
                 return Err(short);
             };
             let text = |bytes: &[u8]| String::from_utf8(bytes.to_vec()).map_err(|_| MessageError::Malformed("read"));
-            Ok(FromChild::Read { chain_id: u64::from_le_bytes(*chain), method: text(method)?, params: text(params)? })
+            let method = text(method)?;
+            if rest.len() > limits.request_bytes(&method) {
+                return Err(MessageError::Limit("read"));
+            }
+            let chain_id = u64::from_le_bytes(*chain);
+            Ok(FromChild::Read { chain_id, consumed: u32::from_le_bytes(*consumed), method, params: text(params)? })
         }
         LOG if payload.len() > limits.log_line_bytes as usize => Err(MessageError::Limit("log")),
         LOG => Ok(FromChild::Log(String::from_utf8_lossy(payload).into_owned())),

@@ -3,6 +3,7 @@
 //! - [`registry`], [`curated`]: published workflows with their triggers and options, and the versions that curators announce;
 //! - [`policy`]: the calls that a session allows;
 //! - [`slot`], [`reads`]: the inputs of a run, and its cached chain reads;
+//! - [`calls`]: the reads that execute several calls in order;
 //! - [`feeds`]: signed values from outside the chain;
 //! - [`operation`], [`dry_run`]: an operation's gas and fees, and executing it at the pin without sending it;
 //! - [`state`]: the value that a run saves for later ones;
@@ -15,6 +16,7 @@
 // WebAssembly leaves out the callers of many items. The native build reports those that nothing uses.
 #![cfg_attr(target_family = "wasm", allow(unused))]
 
+pub mod calls;
 pub mod curated;
 pub mod feeds;
 pub mod governance;

@@ -1,8 +1,21 @@
 //! What operators watch for an idle workflow. The authors' tools report it too.
 
 use alloy::primitives::{Address, Bytes};
+use alloy::sol;
+use alloy::sol_types::SolCall;
 use ditto_chain::mirror::Query;
+use ditto_sandbox_api::calls::{Calls, MULTICALL};
 use ditto_sandbox_api::{Read, ReadRequest};
+
+sol! {
+    struct Call3 {
+        address target;
+        bool allowFailure;
+        bytes callData;
+    }
+
+    function aggregate3(Call3[] calls);
+}
 
 /// The gas with which a call runs first: enough for a lending pool's health factor. A call that needs more is heavy.
 pub const LIGHT_GAS: u64 = 300_000;
@@ -26,16 +39,26 @@ pub fn call(to: Address, data: Bytes) -> Query {
     Query::Call { from: Address::ZERO, to, data }
 }
 
-/// The query that watches a read. `None` for reads of blocks, logs and past state, which count as changing in every
-/// slot.
+/// The query that watches a read. `None` for reads of blocks, logs and past state, and for simulations, which count as
+/// changing in every slot.
 #[must_use]
-pub fn query_of(read: Read) -> Option<Query> {
-    Some(match read {
-        Read::Call { to, data } => call(to, data),
-        Read::CallFrom { from, to, data } => Query::Call { from, to, data },
-        Read::Balance { address } => Query::Balance(address),
-        Read::Code { address } => Query::Code(address),
-        Read::StorageAt { address, slot } => Query::Storage(address, slot),
-        Read::Past { .. } | Read::BlockNumber | Read::Block { .. } | Read::Logs { .. } => return None,
-    })
+pub fn query_of(request: &ReadRequest) -> Option<Query> {
+    if request.method == MULTICALL {
+        return multicall_query(request.calls().ok()?.1);
+    }
+    match request.read().ok()? {
+        Read::Call { to, data } => Some(call(to, data)),
+        Read::CallFrom { from, to, data } => Some(Query::Call { from, to, data }),
+        Read::Balance { address } => Some(Query::Balance(address)),
+        Read::Code { address } => Some(Query::Code(address)),
+        Read::StorageAt { address, slot } => Some(Query::Storage(address, slot)),
+        Read::CallWith { .. } | Read::Past { .. } | Read::BlockNumber | Read::Block { .. } | Read::Logs { .. } => None,
+    }
+}
+
+/// The call of Multicall3 that has the same answer as a `multicall`. Where it has another one, the script stays awake.
+fn multicall_query(multicall: Calls) -> Option<Query> {
+    let Calls { sender, origin: Some(origin), block: None, calls } = multicall else { return None };
+    let calls = calls.into_iter().map(|call| Call3 { target: call.to, allowFailure: true, callData: call.data });
+    Some(Query::Call { from: origin, to: sender, data: aggregate3Call { calls: calls.collect() }.abi_encode().into() })
 }

@@ -59,6 +59,7 @@ impl Runs for Scripts {
             let (outcome, observed) = run.outcome().await.unwrap_or((Outcome::ReadFailed, Observed::Slot));
             let report = Report {
                 outcome,
+                rounds: run.answers.len() as u32,
                 reads: run.answers,
                 logs: Vec::new(),
                 wall: takes,

@@ -224,8 +224,7 @@ async fn runs_that_wait_for_a_read_hold_no_core_and_share_it() {
     let reads = Arc::new(stack.cache.slot(1, &[stack.pin]));
     let submit = |code: &str| {
         let (sender, report) = tokio::sync::oneshot::channel::<Report>();
-        let (reads, runtime) = (reads.clone(), tokio::runtime::Handle::current());
-        let reader = Arc::new(Reader { reads, runtime, span: tracing::Span::none() });
+        let reader = Arc::new(Reader::new(reads.clone(), Default::default()));
         sandbox.submit(job(code), reader, Box::new(move |report| drop(sender.send(report)))).unwrap();
         report
     };

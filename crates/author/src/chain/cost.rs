@@ -8,6 +8,7 @@ use ditto_evaluator::{Built, Code, Diagnostic, Join};
 use ditto_protocol::CertificateCost;
 use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::userop::UserOperation;
+use ditto_workflow::calls::ASSUMED_MEMBERS;
 use ditto_workflow::operation::{Draft, Prices};
 use ditto_workflow::with_margin;
 
@@ -22,8 +23,6 @@ use crate::model::manifest::Manifest;
 pub(super) const OVERHEAD_GAS: u64 = 52_000;
 /// Data of a script's calls, if it is not known, in bytes: several calls with a few arguments.
 const USUAL_DATA: usize = 1_024;
-/// The size of the operator set that prices assume. Each further member adds 850 gas to a lone run.
-pub(crate) const OPERATORS: usize = 16;
 /// The default of `network.batch_tasks`.
 const FULL_BATCH: usize = 32;
 
@@ -92,7 +91,7 @@ pub(crate) fn with_tip(block: &Block, tip: u64, cap: u128) -> Block {
 fn certificate_cost(block: &Block) -> CertificateCost {
     let Rules { chain, terms, storage, .. } = block.rules;
     let base_fee = block.base_fee_per_gas.unwrap_or_default();
-    CertificateCost::new(chain, &terms, base_fee, OPERATORS, storage.validation_gas(0, false))
+    CertificateCost::new(chain, &terms, base_fee, ASSUMED_MEMBERS, storage.validation_gas(0, false))
 }
 
 /// What a run pays in addition if it is alone in its slot, in wei.

@@ -127,6 +127,8 @@ pub(crate) struct Used {
     pub peak_memory_bytes: u64,
     /// Number of reads.
     pub reads: usize,
+    /// Number of round trips that they take, one after another.
+    pub rounds: u32,
     /// Size of the returned calls: 52 bytes each, and their data.
     pub output_bytes: usize,
     /// Size of the code.

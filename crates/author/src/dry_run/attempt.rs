@@ -108,6 +108,10 @@ pub(crate) async fn dry_run_with_policy(
     }
     // The assessment reports these once for the workflow.
     warnings.retain(|warning| !matches!(warning.code, Code::NeedsEdition | Code::WaitNotChosen));
+    // Operators with near endpoints run it.
+    for warning in warnings.iter_mut().filter(|warning| warning.code == Code::TooManyRounds) {
+        *warning = warning.clone().with_severity(Severity::Warning);
+    }
     problems.extend(take_stops(&mut warnings));
     if matches!(report.outcome, Outcome::UnsupportedChain { .. }) && project.manifest.chains.len() < named_chains {
         bail!("it reads a chain without a known endpoint: name one with `--rpc CHAIN=URL`");

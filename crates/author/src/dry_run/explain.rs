@@ -236,8 +236,7 @@ fn timeout_advice(facts: &Facts<'_>) -> String {
     }
     if reading * 2 > facts.wall {
         return format!(
-            "Reads took {} of it. Those that do not depend on each other go out together with `await Promise.all([…])`; \
-             operators use endpoints nearby.",
+            "Reads took {} of it. Those that do not depend on each other go out together with `await Promise.all([…])`.",
             millis(reading)
         );
     }

@@ -9,6 +9,7 @@ use ditto_protocol::proposal::Pin;
 use ditto_sandbox_api::job::Job;
 use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::Report;
+use ditto_workflow::calls::RunTerms;
 
 use crate::chain::block::Block;
 use crate::chain::feeds::FeedReader;
@@ -32,7 +33,7 @@ pub(crate) trait Runner: FeedReader {
     /// A runner whose scripts read these chains at the pins. The notes receive the reasons why reads fail.
     fn new(manifest: &Manifest, chains: &BTreeMap<u64, Arc<Rpc>>, pins: &[Pin], notes: &Notes) -> Self;
 
-    async fn run(&self, job: Job) -> anyhow::Result<RecordedRun>;
+    async fn run(&self, job: Job, terms: RunTerms) -> anyhow::Result<RecordedRun>;
 
     /// How operators watch the workflow after this run.
     async fn watching(&self, manifest: &Manifest, run: &RecordedRun, blocks: &BTreeMap<u64, Block>) -> Vec<String>;

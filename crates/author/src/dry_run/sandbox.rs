@@ -11,11 +11,10 @@ use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{
     Job, Limits, Observed, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Report, Sandbox, SandboxConfig,
 };
+use ditto_workflow::calls::RunTerms;
 use ditto_workflow::feeds::{Feed, Value};
 use ditto_workflow::reads::{Reader, SlotReads};
 use ditto_workflow::slot::Chains;
-use tokio::runtime::Handle;
-use tracing::Span;
 
 use crate::chain::block::Block;
 use crate::chain::feed_client;
@@ -65,14 +64,14 @@ impl Runner for SandboxRunner {
         Self { reads: Arc::new(SlotReads::new(batchers.clone(), pins)), batchers }
     }
 
-    async fn run(&self, job: Job) -> anyhow::Result<RecordedRun> {
+    async fn run(&self, job: Job, terms: RunTerms) -> anyhow::Result<RecordedRun> {
         let limit = Duration::from_millis(job.limits.wall_ms);
-        let first = self.run_once(job.clone()).await?;
+        let first = self.run_once(job.clone(), terms.clone()).await?;
         if first.report.outcome != Outcome::TimedOut || !needs_less_than(&first, limit / 2) {
             return Ok(first);
         }
         // It mostly waited for a processor, which says nothing about the script.
-        let second = self.run_once(Job { limits: job.limits.times(BUSY_FACTOR), ..job }).await?;
+        let second = self.run_once(Job { limits: job.limits.times(BUSY_FACTOR), ..job }, terms).await?;
         Ok(if needs_less_than(&second, limit) { second } else { first })
     }
 
@@ -82,8 +81,8 @@ impl Runner for SandboxRunner {
 }
 
 impl SandboxRunner {
-    async fn run_once(&self, job: Job) -> anyhow::Result<RecordedRun> {
-        let reader = Reader { reads: self.reads.clone(), runtime: Handle::current(), span: Span::none() };
+    async fn run_once(&self, job: Job, terms: RunTerms) -> anyhow::Result<RecordedRun> {
+        let reader = Reader::new(self.reads.clone(), terms);
         let recorder = Arc::new(Recorder::new(Arc::new(reader)));
         let running = tokio::task::spawn_blocking(move || {
             let sandbox = start()?;

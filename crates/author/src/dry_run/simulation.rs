@@ -192,6 +192,7 @@ pub(crate) async fn simulate_with<R: Runner>(
     run.watching = wait::in_words(&wait::workflow(manifest), manifest.target_chain);
     run.watching.extend(runner.watching(manifest, &recorded, &blocks).await);
     run.watching.extend(longest_wait);
+    warnings.extend(lint::distance::check(recorded.report.rounds));
     warnings.extend(static_warnings::<R>(project, &chains, &blocks).await);
     if let Outcome::Calls(calls) = &recorded.report.outcome {
         let returned = returned.as_ref().unwrap_or(calls);
@@ -455,6 +456,7 @@ fn describe_run<R: Runner>(
             cpu_ms: report.cpu.as_secs_f64() * 1_000.0,
             peak_memory_bytes: report.peak_memory_bytes,
             reads: reads.len(),
+            rounds: report.rounds,
             output_bytes: calls.iter().map(|call| 52 + call.data.len()).sum(),
             code_bytes: project.code_bytes().len(),
             log_lines: report.logs.len(),

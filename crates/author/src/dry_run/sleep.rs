@@ -59,8 +59,11 @@ fn why_awake(manifest: &Manifest, run: &RecordedRun) -> Option<String> {
     let report = &run.report;
     if manifest.overlap || !manifest.feeds.is_empty() || manifest.follow.is_some() {
         Some("its script runs at every due time, because it has `overlap`, feeds or a curator".to_owned())
-    } else if report.reads.iter().any(|(request, _)| request.read().is_ok_and(|read| query_of(read).is_none())) {
-        Some("its script runs at every due time, because it reads blocks, logs, fees or past state".to_owned())
+    } else if report.reads.iter().any(|(request, _)| query_of(request).is_none()) {
+        Some(
+            "its script runs at every due time, because it reads blocks, logs, fees or past state, or simulates calls"
+                .to_owned(),
+        )
     } else if !run.depends_only_on_reads {
         Some("its script runs at every due time, because it uses the time, the slot or random numbers".to_owned())
     } else {

@@ -11,7 +11,9 @@ use ditto_protocol::proposal::Pin;
 use ditto_sandbox_api::job::Job;
 use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::{Outcome, Report};
-use ditto_sandbox_api::{ReadAnswer, ReadRequest, event};
+use ditto_sandbox_api::rounds::Rounds;
+use ditto_sandbox_api::{Read, ReadAnswer, ReadRequest, event};
+use ditto_workflow::calls::{RunCalls, RunTerms, Source};
 use ditto_workflow::feeds::{Feed, Value};
 use futures::lock::Mutex;
 use serde::Deserialize;
@@ -32,7 +34,8 @@ static TURN: Mutex<()> = Mutex::new(());
 /// What a script does next.
 #[derive(Deserialize)]
 enum Step {
-    Read(u64, String, String),
+    /// The chain, the method, the parameters, and the number of answers that the script had consumed by then.
+    Read(u64, String, String, usize),
     End(Outcome, Vec<String>),
 }
 
@@ -41,10 +44,25 @@ pub(crate) struct TestEngine {
     notes: Notes,
 }
 
+/// One chain of the engine.
+struct OnChain<'a> {
+    engine: &'a TestEngine,
+    chain: u64,
+}
+
+impl Source for OnChain<'_> {
+    async fn read(&self, read: Read) -> ReadAnswer {
+        self.engine.read(self.chain, &read).await.unwrap_or_else(|error| {
+            self.engine.notes.add(error.to_string());
+            ReadAnswer::Failed
+        })
+    }
+}
+
 impl TestEngine {
-    async fn read(&self, request: &ReadRequest) -> anyhow::Result<ReadAnswer> {
-        let (node, pin) = self.chains.get(&request.chain_id).context("the chain is not configured")?;
-        Ok(ditto_workflow::answer_read(node, &request.read()?, pin).await?)
+    async fn read(&self, chain: u64, read: &Read) -> anyhow::Result<ReadAnswer> {
+        let (node, pin) = self.chains.get(&chain).context("the chain is not configured")?;
+        Ok(ditto_workflow::answer_read(node, read, pin).await?)
     }
 }
 
@@ -81,18 +99,18 @@ impl Runner for TestEngine {
     }
 
     /// The engine limits the number of reads.
-    async fn run(&self, job: Job) -> anyhow::Result<RecordedRun> {
+    async fn run(&self, job: Job, terms: RunTerms) -> anyhow::Result<RecordedRun> {
         let _turn = TURN.lock().await;
         let started = now_ms();
-        let mut reads = Vec::new();
+        let calls = RunCalls::new(terms);
+        let mut reads: Vec<RecordedRead> = Vec::new();
+        let mut rounds = Rounds::default();
         let mut step = start(&job)?;
-        while let Step::Read(chain_id, method, params) = step {
+        while let Step::Read(chain_id, method, params, consumed) = step {
             let request = ReadRequest { chain_id, method, params };
             let asked = now_ms();
-            let answer = self.read(&request).await.unwrap_or_else(|error| {
-                self.notes.add(error.to_string());
-                ReadAnswer::Failed
-            });
+            rounds.add(&request, consumed, reads.iter().map(|read| &read.request));
+            let answer = calls.answer(&OnChain { engine: self, chain: chain_id }, &request).await?;
             step = match &answer {
                 ReadAnswer::Ok(result) => host(&json!(["resume", { "result": result }]))?,
                 ReadAnswer::Reverted(data) => host(&json!(["resume", { "revert": Bytes::copy_from_slice(data) }]))?,
@@ -100,7 +118,8 @@ impl Runner for TestEngine {
             };
             reads.push(RecordedRead { request, answer: Some(answer), took: since(asked) });
         }
-        Ok(RecordedRun { report: report(step, started), depends_only_on_reads: false, reads })
+        let report = Report { rounds: rounds.count(), ..report(step, started) };
+        Ok(RecordedRun { report, depends_only_on_reads: false, reads })
     }
 
     /// Only the sandbox observes what a run depends on.

@@ -9,6 +9,7 @@
 pub(crate) mod approvals;
 pub(crate) mod chain;
 pub(crate) mod code;
+pub(crate) mod distance;
 pub(crate) mod echo;
 pub(crate) mod events;
 mod first_event;

@@ -11,11 +11,15 @@ use oxc::span::{GetSpan, Span};
 use crate::lint::Severity;
 
 /// The functions of a chain. All return promises.
-const READS: [&str; 12] = [
+const READS: [&str; 16] = [
     "readContract",
     "simulateContract",
     "readContracts",
     "multicall",
+    "simulateCalls",
+    "estimateGas",
+    "estimateContractGas",
+    "estimateMaxCost",
     "call",
     "getBalance",
     "getCode",

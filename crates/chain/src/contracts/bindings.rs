@@ -104,6 +104,10 @@ pub mod call_each {
     alloy::sol!(CallEach, "../../abi/CallEach.json");
 }
 
+pub mod calls_in_order {
+    alloy::sol!(CallsInOrder, "../../abi/CallsInOrder.json");
+}
+
 pub mod item_meter {
     alloy::sol!(
         #[derive(Debug, PartialEq, Eq)]

@@ -173,6 +173,8 @@ pub enum Code {
     SwapWithoutMinimum,
     /// The token refuses every transfer of the account. It may be paused.
     TokenStopped,
+    /// Too many of the script's reads wait for each other, so it times out at a remote endpoint. Start them together.
+    TooManyRounds,
     /// The calls do not fit one operation. Return them as `items`.
     TooLarge,
     /// The run has handled the most items that one run may.

@@ -21,7 +21,7 @@ pub(crate) static MODULES: &[Module] = &[
     module!("ditto:errors", "errors.js"),
     module!("ditto:arguments", "arguments.js"),
     module!("ditto:logs", "logs.js"),
-    module!("ditto:multicall", "multicall.js"),
+    module!("ditto:sequences", "sequences.js"),
     module!("ditto:reads", "reads.js"),
     module!("ditto:prices", "prices.js"),
     module!("ditto:calls", "calls.js"),

@@ -6,7 +6,7 @@ use super::*;
 use crate::engine::sdk;
 
 /// Everything that can change a result, besides the SDK's JavaScript and the versions in the id.
-const SOURCES: [&str; 14] = [
+const SOURCES: [&str; 15] = [
     include_str!("../engine/abi/mod.rs"),
     include_str!("../engine/abi/signature.rs"),
     include_str!("../engine/abi/typed_data.rs"),
@@ -21,6 +21,7 @@ const SOURCES: [&str; 14] = [
     include_str!("../../../sandbox-api/src/nesting.rs"),
     include_str!("../../../sandbox-api/src/event.rs"),
     include_str!("../../../sandbox-api/src/read.rs"),
+    include_str!("../../../sandbox-api/src/calls.rs"),
 ];
 
 #[test]

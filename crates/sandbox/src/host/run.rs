@@ -9,6 +9,7 @@ use std::{
 };
 
 use alloy::primitives::Keccak256;
+use ditto_sandbox_api::rounds::Rounds;
 use rustix::{
     io::Errno,
     net::{RecvFlags, SendFlags, recv, send},
@@ -96,6 +97,7 @@ pub(crate) struct Run {
     out: Vec<u8>,
     sent: usize,
     reads: Vec<Read>,
+    rounds: Rounds,
     /// Number of reads whose answers were sent to the child, in order.
     answered: usize,
     /// Number of answers that the child consumed before its end, by its own count; the report omits all others.
@@ -147,6 +149,7 @@ impl Run {
             out,
             sent: 0,
             reads: Vec::new(),
+            rounds: Rounds::default(),
             answered: 0,
             consumed: 0,
             logs: Vec::new(),
@@ -303,8 +306,8 @@ impl Run {
                 },
                 Ok(FromChild::ReadsOnly) if self.observed == Observed::Slot => self.observed = Observed::ReadsOnly,
                 Ok(FromChild::ReadsOnly) => self.broke_protocol("a repeated message"),
-                Ok(FromChild::Read { chain_id, method, params }) => {
-                    self.start_read(ReadRequest { chain_id, method, params }, bell)
+                Ok(FromChild::Read { chain_id, consumed, method, params }) => {
+                    self.start_read(ReadRequest { chain_id, method, params }, consumed as usize, bell)
                 }
                 Ok(FromChild::Log(line)) if self.logs.len() < self.limits.log_lines as usize => self.logs.push(line),
                 Ok(FromChild::End { outcome, consumed, stays }) => self.handle_end(outcome, consumed as usize, stays),
@@ -366,13 +369,14 @@ impl Run {
         self.end(Outcome::Crashed);
     }
 
-    fn start_read(&mut self, request: ReadRequest, bell: &Arc<Bell>) {
+    fn start_read(&mut self, request: ReadRequest, consumed: usize, bell: &Arc<Bell>) {
         if self.reads.len() >= self.limits.reads as usize {
             return self.broke_protocol("more reads than its limit");
         }
         if !self.queued.job.input.chains.contains(&request.chain_id) {
             return self.broke_protocol("a read of a chain that its job does not support");
         }
+        self.rounds.add(&request, consumed, self.reads.iter().map(|read| &read.request));
         let token = self.token;
         let index = self.reads.len();
         let bell = bell.clone();
@@ -395,8 +399,8 @@ impl Run {
         if self.ended.is_some() {
             return;
         }
-        let limit = self.limits.read_answer_bytes as usize;
         let Some(read) = self.reads.get_mut(index).filter(|read| read.answer.is_none()) else { return };
+        let limit = self.limits.answer_bytes(&read.request.method);
         // A too long answer counts as failed. The child gets it in the usual order.
         let answer = match answer {
             ReadAnswer::Ok(json) if json.len() > limit => ReadAnswer::Failed,
@@ -435,6 +439,7 @@ impl Run {
             queued,
             ended,
             reads,
+            rounds,
             consumed,
             logs,
             observed,
@@ -454,7 +459,7 @@ impl Run {
             spares.keep(template, process, memory, decoder, limits);
         }
         queued.report_observed(
-            build_report(ended, reads, consumed, logs, time.saturating_sub(earlier_cpu), memory),
+            build_report(ended, reads, &rounds, consumed, logs, time.saturating_sub(earlier_cpu), memory),
             observed,
         );
     }
@@ -468,7 +473,8 @@ impl Run {
         {
             *outcome = Outcome::OutOfMemory;
         }
-        let report = build_report(self.ended, self.reads, self.consumed, self.logs, cpu, peak_memory_bytes);
+        let report =
+            build_report(self.ended, self.reads, &self.rounds, self.consumed, self.logs, cpu, peak_memory_bytes);
         self.queued.report_observed(report, self.observed);
     }
 }
@@ -476,6 +482,7 @@ impl Run {
 fn build_report(
     ended: Option<(Outcome, Duration)>,
     mut reads: Vec<Read>,
+    rounds: &Rounds,
     consumed: usize,
     logs: Vec<String>,
     cpu: Duration,
@@ -486,7 +493,7 @@ fn build_report(
         read.digest = digest(UNANSWERED, &[]);
     }
     let reads = reads.into_iter().map(|read| (read.request, read.digest)).collect();
-    Report { outcome, reads, logs, wall, cpu, peak_memory_bytes }
+    Report { outcome, reads, rounds: rounds.count(), logs, wall, cpu, peak_memory_bytes }
 }
 
 /// An answer's kind, as sent and hashed, and its bytes.

@@ -4,7 +4,7 @@
 use std::{path::Path, sync::Arc};
 
 use alloy::{
-    primitives::{Address, U256, hex, keccak256},
+    primitives::{Address, Bytes, U256, hex, keccak256},
     sol_types::SolValue,
 };
 use ditto_sandbox::{Event, Input, Job, Outcome, Read, ReadAnswer, ReadRequest, Sandbox};
@@ -52,9 +52,11 @@ fn returned(data: &[u8]) -> Vec<u8> {
 
 fn chain(request: &ReadRequest) -> ReadAnswer {
     let ok = |data: Vec<u8>| ReadAnswer::Ok(format!("\"{}\"", hex::encode_prefixed(data)));
+    if let Ok((_, multicall)) = request.calls() {
+        let results = multicall.calls.iter().map(|call| (true, Bytes::from(returned(&call.data))));
+        return ok(Vec::from_iter(results).abi_encode());
+    }
     match request.read().unwrap() {
-        // This chain has no Multicall3.
-        Read::Call { to, .. } if to.0[0] == 0xca => ok(Vec::new()),
         Read::Call { data, .. } | Read::CallFrom { data, .. } => ok(returned(&data)),
         Read::Balance { .. } => ReadAnswer::Ok(format!("\"{:#x}\"", million())),
         Read::BlockNumber => ReadAnswer::Ok("\"0x64\"".into()),

@@ -4,7 +4,7 @@ use std::assert_matches;
 use std::sync::Arc;
 
 use alloy::{
-    primitives::{Address, B256, U256, hex, keccak256},
+    primitives::{Address, B256, Bytes, U256, hex, keccak256},
     sol,
     sol_types::{SolCall, SolError, SolValue},
 };
@@ -13,9 +13,6 @@ use ditto_sandbox::{Event, Input, Outcome, Read, ReadAnswer, ReadRequest, Report
 use crate::{SHARED, support::*};
 
 sol! {
-    struct Call3 { address target; bool allowFailure; bytes callData; }
-    struct Done { bool success; bytes returnData; }
-    function aggregate3(Call3[] calls) external payable returns (Done[] memory results);
     function decimals() external view returns (uint8);
     function balanceOf(address owner) external view returns (uint256);
     function latestRoundData() external view returns (uint80, int256, uint256, uint256, uint80);
@@ -27,7 +24,6 @@ sol! {
     error Nope(uint256 why);
 }
 
-const MULTICALL3: &str = "0xca11bde05977b3631167028862be2a173976ca11";
 const WETH: u8 = 0xbb;
 const USDC: u8 = 0xaa;
 const FEED: u8 = 0xfe;
@@ -59,6 +55,14 @@ fn contract(to: Address, data: &[u8]) -> Result<Vec<u8>, Vec<u8>> {
 
 /// Answers as an honest host does at block 1,000, whose time is also 1,000.
 fn chain(request: &ReadRequest) -> ReadAnswer {
+    let ok = |data: Vec<u8>| ReadAnswer::Ok(format!("\"{}\"", hex::encode_prefixed(data)));
+    if let Ok((_, multicall)) = request.calls() {
+        let results = multicall.calls.iter().map(|call| match contract(call.to, &call.data) {
+            Ok(data) => (true, Bytes::from(data)),
+            Err(data) => (false, data.into()),
+        });
+        return ok(Vec::from_iter(results).abi_encode());
+    }
     let read = request.read().unwrap_or_else(|error| panic!("{request:?}: {error}"));
     if read.beyond(PIN) {
         return ReadAnswer::Ok("null".into());
@@ -76,18 +80,6 @@ fn chain(request: &ReadRequest) -> ReadAnswer {
         }
         other => panic!("{other:?}"),
     };
-    let ok = |data: Vec<u8>| ReadAnswer::Ok(format!("\"{}\"", hex::encode_prefixed(data)));
-    if to == MULTICALL3.parse::<Address>().unwrap() {
-        let calls = aggregate3Call::abi_decode(&data).unwrap().calls;
-        let results: Vec<Done> = calls
-            .iter()
-            .map(|call| {
-                let result = contract(call.target, &call.callData);
-                Done { success: result.is_ok(), returnData: result.unwrap_or_else(|revert| revert).into() }
-            })
-            .collect();
-        return ok(aggregate3Call::abi_encode_returns(&results));
-    }
     contract(to, &data).map_or_else(ReadAnswer::Reverted, ok)
 }
 
@@ -233,7 +225,7 @@ fn many_functions_are_one_read() {
     let (line, reads) = shown(&format!(
         "(await chain.multicall({{ {contracts} }})).slice(-2).map((one) => [one.status, one.result ?? one.error.message])"
     ));
-    assert_eq!((line.as_str(), reads.len()), ("[[success,77n],[failure,the call reverted: Nope(5n)]]", 2));
+    assert_eq!((line.as_str(), reads.len()), ("[[success,77n],[failure,the call reverted: Nope(5n)]]", 1));
     let all = format!("await chain.multicall({{ allowFailure: false, contracts: [{one}, {one}] }})");
     assert_eq!(shown(&all).0, "[77n,77n]");
     assert_eq!(

@@ -13,7 +13,7 @@
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::serde::quantity;
-use ditto_chain::{Anchor, Batcher, CALL_GAS, EthCall, LogFilter, Request, RpcError, at};
+use ditto_chain::{Anchor, Batcher, CALL_GAS, EthCall, LogFilter, Request, RpcError, StateOverrides, at};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox_api::{Read, ReadAnswer};
 use serde::{Deserialize, Serialize};
@@ -80,6 +80,11 @@ fn request(read: &Read, pin: BlockNumHash) -> Request {
     let request = match state {
         Read::Call { to, data } => call(&FROM, to, data),
         Read::CallFrom { from, to, data } => call(from, to, data),
+        Read::CallWith { from, to, data, gas, codes } => {
+            let call = EthCall::new(*to, data.clone()).sent_by(*from).with_gas(*gas);
+            let state = codes.iter().fold(StateOverrides::default(), |state, (at, code)| state.with_code(*at, code));
+            Request::execute_with(&call, block_id, &state)
+        }
         Read::Balance { address } => Request::balance(*address, block_id),
         Read::Code { address } => Request::code(*address, block_id),
         Read::StorageAt { address, slot } => Request::storage(*address, *slot, block_id),
@@ -119,7 +124,7 @@ struct Block {
 pub(super) fn canonical(read: &Read, pin: &Pin, result: &str) -> Option<String> {
     match read {
         Read::Past { read, .. } => canonical(read, pin, result),
-        Read::Call { .. } | Read::CallFrom { .. } | Read::Code { .. } => {
+        Read::Call { .. } | Read::CallFrom { .. } | Read::CallWith { .. } | Read::Code { .. } => {
             // Only a string: a list of numbers would also deserialise as bytes.
             let text: String = serde_json::from_str(result).ok()?;
             let bytes: Bytes = text.strip_prefix("0x")?.parse().ok()?;

@@ -8,6 +8,7 @@ mod answer;
 mod config;
 pub mod fuzz_api;
 pub mod prefetch;
+mod reader;
 
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
@@ -18,17 +19,15 @@ use alloy::primitives::B256;
 use ditto_chain::RpcError;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::Pin;
-use ditto_sandbox_api::{Read, ReadAnswer, ReadReply, ReadRequest, Reads};
-use futures::FutureExt;
+use ditto_sandbox_api::{Read, ReadAnswer};
 use metrics::Counter;
 use moka::future::Cache;
 use moka::policy::EvictionPolicy;
 use parking_lot::Mutex;
-use tokio::runtime::Handle;
-use tracing::{Instrument, Span};
 
 use crate::slot::Chains;
 pub use config::ReadsConfig;
+pub use reader::Reader;
 
 /// Estimated size of an entry besides its answer: its key, and the cache's overhead.
 const ENTRY_BYTES: u64 = 512;
@@ -230,6 +229,7 @@ impl ReadCache {
 fn read_size(read: &Read) -> usize {
     match read {
         Read::Call { data, .. } | Read::CallFrom { data, .. } => data.len(),
+        Read::CallWith { data, codes, .. } => data.len() + codes.iter().map(|(_, code)| code.len()).sum::<usize>(),
         Read::Past { read, .. } => size_of::<Read>() + read_size(read),
         Read::Logs { address, topics, .. } => {
             20 * address.len() + topics.iter().map(|topic| 24 + 32 * topic.len()).sum::<usize>()
@@ -251,7 +251,9 @@ fn answer_size(answer: &ReadAnswer) -> usize {
 /// numbers change with every slot, and long untrusted call data should not use memory for four slots.
 fn recurs(read: &Read) -> bool {
     match read {
-        Read::Call { data, .. } | Read::CallFrom { data, .. } => data.len() <= MAX_PREFETCH_BYTES,
+        Read::Call { data, .. } | Read::CallFrom { data, .. } | Read::CallWith { data, .. } => {
+            data.len() <= MAX_PREFETCH_BYTES
+        }
         Read::Balance { .. } | Read::Code { .. } | Read::StorageAt { .. } => true,
         Read::Past { .. } | Read::BlockNumber | Read::Block { .. } | Read::Logs { .. } => false,
     }
@@ -311,40 +313,6 @@ impl SlotReads {
             }
         }
         self.cache.try_at(*pin, read).await
-    }
-
-    async fn answer(&self, request: ReadRequest) -> ReadAnswer {
-        match request.read() {
-            Ok(read) => self.read(request.chain_id, read).await,
-            // The SDK sends only valid requests, so the child process was compromised.
-            Err(error) => {
-                self.cache.meters.refused.increment(1);
-                tracing::warn!(chain = request.chain_id, %error, "a run sent an invalid read request");
-                ReadAnswer::Failed
-            }
-        }
-    }
-}
-
-/// Connects [`SlotReads`] to the sandbox, whose interface is synchronous.
-pub struct Reader {
-    pub reads: Arc<SlotReads>,
-    /// The runtime on which the reads wait.
-    pub runtime: Handle,
-    /// The context of the run's log lines.
-    pub span: Span,
-}
-
-impl Reads for Reader {
-    fn read(&self, request: ReadRequest, reply: ReadReply) {
-        let reads = self.reads.clone();
-        let answering = async move { reply.answer(reads.answer(request).await) };
-        let mut answering = Box::pin(answering.instrument(self.span.clone()));
-        // Most answers are in the cache. Then no other thread has to wake, and the run goes on at once.
-        let _runtime = self.runtime.enter();
-        if answering.as_mut().now_or_never().is_none() {
-            self.runtime.spawn(answering);
-        }
     }
 }
 

@@ -121,7 +121,7 @@ fn speak(step: &Step) -> Vec<u8> {
         Step::Bytes(bytes) => out.extend_from_slice(bytes),
         Step::Frame(tag, payload) => fuzz_api::write_frame(&mut out, *tag, payload),
         Step::Read { other_chain, method, params } => {
-            fuzz_api::write_read(&mut out, if *other_chain { 5 } else { CHAIN }, method, params)
+            fuzz_api::write_read(&mut out, if *other_chain { 5 } else { CHAIN }, 0, method, params)
         }
         Step::Log(line) => fuzz_api::write_log(&mut out, line),
         Step::End(end, consumed) => {

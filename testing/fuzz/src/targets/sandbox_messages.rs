@@ -9,7 +9,7 @@ fn limits() -> Limits {
 pub(super) fn examples() -> Vec<Vec<u8>> {
     let mut all = vec![7];
     let (mut read, mut log) = (vec![3], vec![255]);
-    fuzz_api::write_read(&mut read, 31337, "eth_call", "[]");
+    fuzz_api::write_read(&mut read, 31337, 0, "eth_call", "[]");
     fuzz_api::write_log(&mut log, "a line");
     let mut seeds = vec![read, log];
     for outcome in [
@@ -40,9 +40,9 @@ fn check(tag: u8, payload: &[u8], limits: &Limits) {
     let Some(message) = fuzz_api::from_child(tag, payload, limits) else { return };
     let mut again = Vec::new();
     match &message {
-        FromChild::Read { chain_id, method, params } => {
+        FromChild::Read { chain_id, consumed, method, params } => {
             assert!(method.len() + params.len() <= limits.read_request_bytes as usize);
-            fuzz_api::write_read(&mut again, *chain_id, method, params);
+            fuzz_api::write_read(&mut again, *chain_id, *consumed, method, params);
         }
         FromChild::Log(line) => {
             // Each invalid byte of UTF-8 is replaced by at most three bytes.

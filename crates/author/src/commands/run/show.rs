@@ -208,6 +208,9 @@ fn show_read(read: &ReadReport) {
             let data = alloy::hex::decode(data).unwrap_or_default();
             format!("eth_call {} {}", text(target.and_then(|call| call.get("to"))), hex(&data))
         }
+        (None, method) if let Some(calls) = target.and_then(|calls| calls.get("calls")?.as_array()) => {
+            format!("{} of {}", method.trim_start_matches("ditto_"), counted(calls.len(), "call"))
+        }
         (None, method) => {
             let params = read.params.as_array().map_or_default(Vec::as_slice);
             let params: Vec<String> = params.iter().map(|param| text(Some(param))).collect();
@@ -271,10 +274,11 @@ fn show_usage(run: &DryRun) {
     let of_limit =
         if !run.items.is_empty() { String::new() } else { format!(" of {}", bytes(limits.output_bytes.into())) };
     let line = format!(
-        "{}{} of {} reads, {}{of_limit} of calls, {} of {} of code",
+        "{}{} of {} reads in {}, {}{of_limit} of calls, {} of {} of code",
         measured.unwrap_or_default(),
         used.reads,
         limits.reads,
+        counted(used.rounds as usize, "round"),
         bytes(used.output_bytes as u64),
         bytes(used.code_bytes as u64),
         bytes(limits.code_bytes.into()),

@@ -8,6 +8,7 @@ use ditto_sandbox_api::Event;
 use ditto_sandbox_api::job::{Input, Job};
 use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::Outcome;
+use ditto_workflow::calls::RunTerms;
 use ditto_workflow::slot;
 
 use super::{Pinned, RunOptions};
@@ -126,6 +127,13 @@ impl<R: Runner> Sandboxed<'_, R> {
         };
         job.input.additions.extend(options.feeds.for_script::<R>(manifest, pinned.seconds).await?);
         job.input.additions.extend(self.handled.clone().map(|(name, keys)| (name, keys.into())));
-        self.runner.run(job).await
+        let terms = RunTerms {
+            chain: manifest.target_chain,
+            terms: rules.terms,
+            tip_wei: manifest.tip.map_or(0, |tip| tip.0.saturating_to()),
+            spare_call_gas: manifest.spare_call_gas.unwrap_or_default(),
+            paymaster: manifest.paymaster.clone(),
+        };
+        self.runner.run(job, terms).await
     }
 }

@@ -1,0 +1,134 @@
+//! Answers the reads that execute several calls in order: a script's `multicall`, `simulateCalls` and `estimateMaxCost`.
+//!
+//! One `eth_call` has too little gas for a thousand positions, so [`paging`] divides the calls into [`page`]s. Those are
+//! ordinary reads, which the local EVM or the node executes, and whose answers are cached.
+
+mod cost;
+mod page;
+mod paging;
+
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use alloy::primitives::{Bytes, U256};
+use alloy::sol_types::SolValue;
+use ditto_sandbox_api::calls::{Calls, Purpose};
+use ditto_sandbox_api::read::ReadError;
+use ditto_sandbox_api::{Read, ReadAnswer, ReadRequest};
+use serde::de::DeserializeOwned;
+use serde_json::json;
+
+pub use self::cost::{ASSUMED_MEMBERS, RunTerms};
+
+/// Most requests of a run's calls, beyond one for each read. It bounds the work that one run causes.
+const MAX_FURTHER_PAGES: usize = 128;
+/// Most bytes of a `multicall`'s results, and of a simulation's. As hexadecimal text, they fit the sandbox's limits.
+const MAX_MULTICALL_BYTES: usize = 2_000_000;
+const MAX_SIMULATION_BYTES: usize = 500_000;
+/// The bytes that encode a result, besides its data.
+const RESULT_BYTES: usize = 160;
+
+/// Reads one chain at its pin.
+pub trait Source {
+    fn read(&self, read: Read) -> impl Future<Output = ReadAnswer>;
+}
+
+/// Answers one run's reads of several calls.
+#[derive(Debug)]
+pub struct RunCalls {
+    terms: RunTerms,
+    further_pages: AtomicUsize,
+}
+
+/// Why calls have no results.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Unanswered {
+    /// Their block is after the pin, or too long before it.
+    Block,
+    /// Together, they need too much gas.
+    Gas,
+    /// Those that may change state need too much gas, or have too much data.
+    State,
+    /// They return too much data.
+    Size,
+    /// This operator cannot execute them. The other causes are the same for all.
+    Failed,
+}
+
+impl RunCalls {
+    #[must_use]
+    pub fn new(terms: RunTerms) -> Self {
+        Self { terms, further_pages: AtomicUsize::new(0) }
+    }
+
+    /// Answers any read of the run. `source` reads the request's chain.
+    ///
+    /// # Errors
+    /// When the request is invalid.
+    pub async fn answer(&self, source: &impl Source, request: &ReadRequest) -> Result<ReadAnswer, ReadError> {
+        if Purpose::from_method(&request.method).is_none() {
+            return Ok(source.read(request.read()?).await);
+        }
+        let (purpose, calls) = request.calls()?;
+        Ok(Box::pin(self.execute(request.chain_id, source, purpose, &calls)).await)
+    }
+
+    async fn execute(&self, chain: u64, source: &impl Source, purpose: Purpose, calls: &Calls) -> ReadAnswer {
+        let answer = match purpose {
+            Purpose::Multicall => self.multicall(source, calls).await,
+            Purpose::Simulate => self.simulate(source, calls).await,
+            Purpose::MaxCost if chain == self.terms.chain => self.max_cost(source, calls).await,
+            Purpose::MaxCost => Ok(limit("chain")),
+        };
+        answer.unwrap_or_else(|unanswered| match unanswered {
+            Unanswered::Block => ReadAnswer::Ok("null".to_owned()),
+            Unanswered::Gas => limit("gas"),
+            Unanswered::State => limit("state"),
+            Unanswered::Size => limit("size"),
+            Unanswered::Failed => ReadAnswer::Failed,
+        })
+    }
+
+    async fn multicall(&self, source: &impl Source, calls: &Calls) -> Result<ReadAnswer, Unanswered> {
+        let results = paging::execute(source, calls, MAX_MULTICALL_BYTES, self).await?;
+        let results: Vec<(bool, Bytes)> = results.into_iter().map(|one| (one.has_succeeded, one.data)).collect();
+        Ok(ReadAnswer::Ok(json!(Bytes::from(results.abi_encode())).to_string()))
+    }
+
+    async fn simulate(&self, source: &impl Source, calls: &Calls) -> Result<ReadAnswer, Unanswered> {
+        let results = paging::execute(source, calls, MAX_SIMULATION_BYTES, self).await?;
+        let results: Vec<_> = results.into_iter().map(|one| (one.has_succeeded, one.data, one.gas)).collect();
+        Ok(ReadAnswer::Ok(json!(results).to_string()))
+    }
+
+    async fn max_cost(&self, source: &impl Source, calls: &Calls) -> Result<ReadAnswer, Unanswered> {
+        let executing = paging::execute(source, calls, MAX_SIMULATION_BYTES, self);
+        let (results, prices) = futures::join!(executing, self.terms.prices(source));
+        let results = results?;
+        if let Some(failed) = results.iter().find(|one| !one.has_succeeded) {
+            return Ok(ReadAnswer::Reverted(failed.data.to_vec()));
+        }
+        let gas = results.iter().map(|one| one.gas).sum();
+        let wei: U256 = self.terms.max_cost(prices?, &calls.calls, gas);
+        Ok(ReadAnswer::Ok(json!(wei).to_string()))
+    }
+
+    /// Counts requests against the run's limit.
+    fn spend(&self, pages: usize) -> Result<(), Unanswered> {
+        if self.further_pages.fetch_add(pages, Ordering::Relaxed) + pages <= MAX_FURTHER_PAGES {
+            return Ok(());
+        }
+        tracing::warn!("a run's calls need more than {MAX_FURTHER_PAGES} further requests: read fewer in one run");
+        Err(Unanswered::Failed)
+    }
+}
+
+fn limit(name: &str) -> ReadAnswer {
+    ReadAnswer::Ok(json!({ "limit": name }).to_string())
+}
+
+/// The result of a read that cannot revert.
+async fn result_of<T: DeserializeOwned>(source: &impl Source, read: Read) -> Result<T, Unanswered> {
+    let ReadAnswer::Ok(json) = source.read(read).await else { return Err(Unanswered::Failed) };
+    let result: Option<T> = serde_json::from_str(&json).map_err(|_| Unanswered::Failed)?;
+    result.ok_or(Unanswered::Block)
+}
