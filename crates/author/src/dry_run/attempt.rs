@@ -6,7 +6,6 @@
 use std::path::PathBuf;
 
 use alloy::primitives::keccak256;
-use anyhow::bail;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_evaluator::{Code, Diagnostic, Join, Severity, rendered};
 use ditto_host::Untrusted;
@@ -29,8 +28,9 @@ use crate::dry_run::ScriptRunner;
 use crate::dry_run::calls::CheckedCalls;
 use crate::dry_run::evaluation::Subject;
 use crate::dry_run::notes::Notes;
-use crate::dry_run::script_run::{ScriptResult, ScriptRun, Scripts};
+use crate::dry_run::script_run::{MissingEndpoint, ScriptResult, ScriptRun, Scripts};
 use crate::dry_run::simulation::{Published, RunOptions, simulate_with};
+use crate::lint;
 use crate::model::decoder::Decoder;
 use crate::model::manifest::{FollowTable, FollowedPolicy, Manifest, TriggerTable};
 use crate::model::outcome::Attempt;
@@ -53,7 +53,8 @@ pub(crate) fn scripts(nodes: &[RpcFlag]) -> Scripts<'_> {
 /// Runs the workflow as of now, or as of a slot of the last minutes, with the events and items of a due run.
 ///
 /// # Errors
-/// When no run was possible: no endpoint of a chain answers, or the published policy is invalid.
+/// When no run was possible: there is a [`MissingEndpoint`], no endpoint of a chain answers, or the published policy is
+/// invalid.
 pub(crate) async fn dry_run(run: ScriptRun<'_>) -> anyhow::Result<ScriptResult> {
     let ScriptRun { network, found, code, .. } = run;
     let followed = followed_policy(network, found, code).await?;
@@ -82,7 +83,6 @@ pub(crate) async fn dry_run_with_policy(
         project.manifest.follow = read_follow_table(network, found).await?;
     }
     nodes::apply(&mut project.manifest, nodes)?;
-    let named_chains = project.manifest.chains.len();
     project.manifest.chains.retain(|_, chain| !chain.rpc.is_empty());
     let feeds = FeedFlags { values: Vec::new(), operator: network.operator.clone() };
     // Programs read the calls of `status --json`.
@@ -113,8 +113,11 @@ pub(crate) async fn dry_run_with_policy(
         *warning = warning.clone().with_severity(Severity::Warning);
     }
     problems.extend(take_stops(&mut warnings));
-    if matches!(report.outcome, Outcome::UnsupportedChain { .. }) && project.manifest.chains.len() < named_chains {
-        bail!("it reads a chain without a known endpoint: name one with `--rpc CHAIN=URL`");
+    // The script fails for operators too only if the network does not follow that chain.
+    if let Outcome::UnsupportedChain { id } = report.outcome
+        && lint::chain::check_read(&network.rpc, &network.contracts, &network.block, id).await.is_none()
+    {
+        return Err(MissingEndpoint { chain: id }.into());
     }
     let triggers = found.triggers().unwrap_or_default();
     let conclusive = triggers.iter().zip(&report.triggers).all(|(trigger, held)| match trigger {

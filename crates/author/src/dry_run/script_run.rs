@@ -37,6 +37,13 @@ pub(crate) struct ScriptRun<'a> {
     pub owed: Option<Owed>,
 }
 
+/// A script has asked for a chain that operators may read, but the command has no endpoint for it.
+#[derive(Clone, Copy, Debug, thiserror::Error)]
+#[error("there is no endpoint for chain {chain}, which its script reads: name one with `--rpc {chain}=URL`")]
+pub(crate) struct MissingEndpoint {
+    pub chain: u64,
+}
+
 /// An attempt, with its diagnostics.
 #[derive(Clone, Debug)]
 pub(crate) struct ScriptResult {

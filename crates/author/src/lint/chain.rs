@@ -3,12 +3,13 @@
 
 use alloy::primitives::utils::format_units;
 use alloy::primitives::{Address, Bytes, U256};
-use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_chain::{ContractsConfig, Request, Rpc, RpcError, at};
 use ditto_evaluator::{Code, Diagnostic, Join};
 use ditto_workflow::registry::triggers::Trigger;
 use serde_json::Value;
 
 use crate::chain::block::Block;
+use crate::chain::locate::announced_chains;
 use crate::chain::{cost, rehearsal, wallet};
 use crate::lint::{interval, payments, written};
 use crate::model::amount::Amount;
@@ -30,7 +31,7 @@ const PRECOMPILED: u32 = 0x1_0000;
 /// [`check_network`] for a workflow's directory.
 pub(crate) async fn check_project(project: &Project, rpc: &Rpc, block: &Block) -> Vec<Diagnostic> {
     let announced = match project.manifest.contracts() {
-        Some(contracts) => crate::chain::locate::announced_chains(rpc, &contracts, block).await,
+        Some(contracts) => announced_chains(rpc, &contracts, block).await,
         None => None,
     };
     let written = written::read_file(&project.manifest_path);
@@ -63,16 +64,29 @@ pub(crate) async fn check_network(
     wanted.retain(|chain| !announced.contains(chain));
     wanted.sort_unstable();
     wanted.dedup();
-    let followed = announced.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
-    messages.extend(wanted.into_iter().map(|chain| {
-        let message = format!(
-            "chain {chain} is not one that the network follows: its announcement names {followed}. A run that reads it ends with \
-             `unsupported_chain`, and a trigger there never fires"
-        );
-        let remedy = "Remove that chain from the workflow, or publish on a network that follows it";
-        Code::ChainNotFollowed.warning(message).with("chain", chain).remedy(Join::Sentence, remedy)
-    }));
+    messages.extend(wanted.into_iter().map(|chain| not_followed(chain, announced)));
     messages
+}
+
+/// Reports a chain that a script has asked for, if the network's announcement names only others.
+pub(crate) async fn check_read(
+    rpc: &Rpc,
+    contracts: &ContractsConfig,
+    block: &Block,
+    chain: u64,
+) -> Option<Diagnostic> {
+    let announced = announced_chains(rpc, contracts, block).await?;
+    (!announced.is_empty() && !announced.contains(&chain)).then(|| not_followed(chain, &announced))
+}
+
+fn not_followed(chain: u64, announced: &[u64]) -> Diagnostic {
+    let followed = announced.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
+    let message = format!(
+        "chain {chain} is not one that the network follows: its announcement names {followed}. A run that reads it ends with \
+         `unsupported_chain`, and a trigger there never fires"
+    );
+    let remedy = "Remove that chain from the workflow, or publish on a network that follows it";
+    Code::ChainNotFollowed.warning(message).with("chain", chain).remedy(Join::Sentence, remedy)
 }
 
 /// Reports a daily limit on fees that even the smallest operation exceeds, or that is too low for a day's scheduled
@@ -203,8 +217,27 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use alloy::primitives::B256;
+    use ditto_chain::bindings::attestation_center::AttestationCenter::announcementCall;
 
     use super::*;
+    use crate::fixtures::{endpoint, network, returned};
+
+    /// The finding about a read of this chain, on a network on chain 1 with this announcement.
+    async fn read_of(chain: u64, announcement: &str) -> Option<Diagnostic> {
+        let answer = returned::<announcementCall>(&announcement.to_owned());
+        let network = network(endpoint(move |_, _| answer.clone()));
+        check_read(&network.rpc, &network.contracts, &network.block, chain).await
+    }
+
+    #[tokio::test]
+    async fn only_an_announcement_shows_that_a_chain_is_not_followed() {
+        let announcement = "[chains.1]\npin_lag_seconds = 16\n[chains.10]\npin_lag_seconds = 2\n";
+        assert_eq!(read_of(10, announcement).await, None);
+        assert_eq!(read_of(5, announcement).await.unwrap().code, Code::ChainNotFollowed);
+        for without_chains in ["", "{"] {
+            assert_eq!(read_of(5, without_chains).await, None);
+        }
+    }
 
     #[test]
     fn an_excessive_fee_cap_is_reported_with_its_maximum_cost() {

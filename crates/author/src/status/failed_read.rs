@@ -6,6 +6,7 @@ use ditto_evaluator::{Code, Diagnostic, Join};
 use crate::chain::block::Block;
 use crate::chain::nodes::{self, At};
 use crate::chain::read_error::{ReadError, public_cause};
+use crate::dry_run::script_run::MissingEndpoint;
 use crate::model::due;
 use crate::model::units::date;
 
@@ -40,6 +41,10 @@ pub(crate) enum FailedRead {
     Code(Option<RpcError>),
     #[error("it is unknown whether its next run works: a request to the endpoint failed")]
     Request(Option<RpcError>),
+    #[error(
+        "it is unknown whether its next run works, because there is no endpoint for chain {0}, which its script reads"
+    )]
+    ScriptChain(u64),
     /// The script's dry run failed with this message. The public page runs no scripts, so it may name an endpoint.
     #[error("it is unknown whether its next run works: {0}")]
     DryRun(String),
@@ -64,6 +69,14 @@ impl From<RpcError> for FailedRead {
 }
 
 impl FailedRead {
+    /// Why a script's dry run was not possible.
+    pub(super) fn of_dry_run(error: &anyhow::Error) -> Self {
+        match error.downcast_ref::<MissingEndpoint>() {
+            Some(missing) => Self::ScriptChain(missing.chain),
+            None => Self::DryRun(format!("{error:#}")),
+        }
+    }
+
     pub(super) fn diagnostic(&self) -> Diagnostic {
         let message = match self {
             Self::Publication(ReadError::Request(error))
@@ -90,6 +103,9 @@ impl FailedRead {
             Self::Triggers(_) => lacks_history("triggers"),
             Self::Lateness => lacks_history("lateness"),
             Self::OtherChain => unknown("chain").command(Join::Colon, "name one with `--rpc CHAIN=URL`"),
+            Self::ScriptChain(chain) => unknown("chain")
+                .with("chain", *chain)
+                .command(Join::Colon, format!("name one with `--rpc {chain}=URL`")),
             Self::Code(_) | Self::Request(_) | Self::DryRun(_) => unknown("run"),
             Self::HeadBehind { timestamp, .. } | Self::HeadAhead { timestamp, .. } => {
                 Code::StaleChain.warning(&message).with("timestamp", *timestamp)
@@ -125,6 +141,16 @@ pub(crate) async fn stalled_chain(rpc: &Rpc, block: Block) -> Option<Diagnostic>
 mod tests {
     use super::*;
     use crate::chain::read_error::rpc_cause;
+
+    #[test]
+    fn a_script_without_an_endpoint_is_no_error_and_gets_the_flag() {
+        let error = anyhow::Error::from(MissingEndpoint { chain: 10 });
+        let found = FailedRead::of_dry_run(&error).diagnostic();
+        assert_eq!(found.code, Code::EndpointIncomplete);
+        assert!(!found.is_error());
+        assert!(found.to_string().ends_with("which its script reads: name one with `--rpc 10=URL`"), "{found}");
+        assert_eq!(FailedRead::of_dry_run(&anyhow::anyhow!("crashed")), FailedRead::DryRun("crashed".into()));
+    }
 
     #[test]
     fn a_cause_names_neither_the_endpoint_nor_its_message() {

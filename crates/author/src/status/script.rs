@@ -8,7 +8,7 @@ use super::failed_read::FailedRead;
 use crate::chain::published::{self};
 use crate::chain::read_error::rpc_cause;
 use crate::dry_run::first_attempt::{Attempts, EarlierRun, FirstAttempt, first_attempt};
-use crate::dry_run::script_run::{RunScript, ScriptResult, ScriptRun};
+use crate::dry_run::script_run::{MissingEndpoint, RunScript, ScriptResult, ScriptRun};
 
 /// What a due run has to do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,8 +70,10 @@ impl ScriptRun<'_> {
     async fn first_attempt(&self, run: RunScript, due: &DueRun<'_>, slot: Slot) -> Result<FirstAttempt, FailedRead> {
         let attempts = NetworkAttempts { input: self, run };
         let attempt = Box::pin(first_attempt(&attempts, due.version(self.found), slot, self.nodes));
-        attempt.await.map_err(|error| {
-            error.downcast::<FailedRead>().unwrap_or_else(|other| FailedRead::Request(rpc_cause(&other)))
+        attempt.await.map_err(|error| match error.downcast::<FailedRead>() {
+            Ok(failed) => failed,
+            Err(other) if other.is::<MissingEndpoint>() => FailedRead::of_dry_run(&other),
+            Err(other) => FailedRead::Request(rpc_cause(&other)),
         })
     }
 }

@@ -20,6 +20,7 @@ use crate::chain::inspect::WorkflowStatus;
 use crate::chain::local_names::LocalNames;
 use crate::chain::locate::NetworkFlags;
 use crate::chain::network::Network;
+use crate::chain::nodes::RpcFlag;
 use crate::chain::{index, pruning};
 use crate::commands::status::health_style;
 use crate::dry_run::attempt;
@@ -49,6 +50,9 @@ pub(crate) struct ListOptions {
     pub all: bool,
     #[command(flatten)]
     pub network: NetworkFlags,
+    /// Node of another chain that the workflows read
+    #[arg(long, value_name = "CHAIN=URL")]
+    pub rpc: Vec<RpcFlag>,
     /// Do not dry-run the active workflows; report only what is on the chain
     #[arg(long)]
     pub no_run: bool,
@@ -168,7 +172,7 @@ impl Listed {
         options: &ListOptions,
     ) -> anyhow::Result<Self> {
         let script = (!options.no_run).then_some(attempt::for_assessment as RunScript);
-        let scope = Scope { script, ..Scope::new(network, &names.known) };
+        let scope = Scope { nodes: &options.rpc, script, ..Scope::new(network, &names.known) };
         let reports =
             listing::reports(&scope, account, index::published(network, account).await?, REVERTS, None).await?;
         let now = network.block.timestamp;
@@ -331,6 +335,17 @@ mod tests {
     use super::*;
     use crate::fixtures::{report, twice};
     use crate::status::Facts;
+
+    #[test]
+    fn it_takes_the_endpoints_of_other_chains() {
+        #[derive(clap::Parser)]
+        struct Command {
+            #[command(flatten)]
+            options: ListOptions,
+        }
+        let command: Command = clap::Parser::try_parse_from(["list", "--rpc", "10=http://127.0.0.1:1"]).unwrap();
+        assert_eq!(command.options.rpc[0].url_of(10, 1), Some("http://127.0.0.1:1"));
+    }
 
     #[test]
     fn a_workflow_without_a_name_has_no_gap_for_it() {
