@@ -194,6 +194,7 @@ pub(crate) async fn simulate_with<R: Runner>(
     run.watching.extend(longest_wait);
     warnings.extend(lint::distance::check(recorded.report.rounds));
     warnings.extend(static_warnings::<R>(project, &chains, &blocks).await);
+    warnings.extend(unfollowed_chain(manifest, &recorded.report.outcome, rpc, block).await);
     if let Outcome::Calls(calls) = &recorded.report.outcome {
         let returned = returned.as_ref().unwrap_or(calls);
         run.checked = Box::pin(case.check(returned, evaluated.as_ref(), Extent::Effects, &mut decoder)).await;
@@ -284,6 +285,12 @@ async fn static_warnings<R: Runner>(
         warnings.extend(lint::chain::check_account(rpc, block, account).await);
     }
     warnings
+}
+
+/// Reports a chain that the script asks for and the network does not follow. [`static_warnings`] sees only the manifest's.
+async fn unfollowed_chain(manifest: &Manifest, outcome: &Outcome, rpc: &Rpc, block: &Block) -> Option<Diagnostic> {
+    let Outcome::UnsupportedChain { id } = outcome else { return None };
+    lint::chain::check_read(rpc, &manifest.contracts()?, block, *id).await
 }
 
 /// The workflow that the evaluator judges, and the events that its script receives.
@@ -495,7 +502,26 @@ fn session_limits(manifest: &Manifest, decoder: &Decoder) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
+    use ditto_chain::bindings::attestation_center::AttestationCenter::announcementCall;
+
     use super::*;
+    use crate::fixtures::{GOOD, endpoint, load, network, returned};
+
+    #[tokio::test]
+    async fn a_script_s_read_of_a_chain_that_is_not_followed_is_a_risk() {
+        let answer = returned::<announcementCall>(&"[chains.1]\n[chains.10]\n".to_owned());
+        let network = network(endpoint(move |_, _| answer.clone()));
+        let mut manifest = load(GOOD).unwrap();
+        manifest.chains.get_mut(&manifest.target_chain).unwrap().contracts = Some(network.contracts);
+        for (outcome, is_risk) in [
+            (Outcome::UnsupportedChain { id: 5 }, true),
+            (Outcome::UnsupportedChain { id: 10 }, false),
+            (Outcome::NothingToDo, false),
+        ] {
+            let found = unfollowed_chain(&manifest, &outcome, &network.rpc, &network.block).await;
+            assert_eq!(found.is_some_and(|found| found.code.is_risk()), is_risk, "{outcome:?}");
+        }
+    }
 
     #[test]
     fn a_block_is_the_pin_of_the_first_slot_after_it() {
