@@ -10,10 +10,15 @@ use ditto_sandbox_api::{LOG_RANGE_BLOCKS, ReadAnswer};
 use crate::dry_run::bad_address;
 use crate::lint;
 use crate::lint::location;
+use crate::model::bundle::libraries;
 use crate::model::foreign_packages;
 use crate::model::recorder::RecordedRead;
 use crate::model::units::{bytes, counted, grouped, millis};
 use crate::system::compile_module;
+
+/// Advice for a library that uses a global which a run does not have.
+const LIBRARY_ADVICE: &str = "A run has nothing of a browser or Node. Import only the package's modules that work without it, \
+                              or copy the functions that you need.";
 
 /// Facts about a run besides its outcome.
 pub(crate) struct Facts<'a> {
@@ -54,6 +59,12 @@ pub(crate) fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanatio
     }
     let (headline, line, advice) = match outcome {
         Outcome::Calls(_) | Outcome::NothingToDo => return None,
+        Outcome::Threw { message, line: Some(line) }
+            if message.contains("is not defined")
+                && let Some(package) = libraries::at_line(facts.code, *line) =>
+        {
+            (format!("{message}, and {package} needs it"), Some(*line), LIBRARY_ADVICE.to_owned())
+        }
         Outcome::Threw { message, line, .. } => {
             let text = line.and_then(|line| line_text(facts.code, line));
             let may_be_promise = message.starts_with("TypeError") || message.contains("[object Promise]");
@@ -372,6 +383,24 @@ mod tests {
         assert!(
             advice(bare, "export default defineWorkflow(async (ctx) => []);\n").contains("{ async run(ctx) { … } }")
         );
+    }
+
+    #[test]
+    fn a_package_that_needs_a_missing_global_is_named() {
+        let headline = |sources: &str, line| {
+            let code = format!(
+                "// From npm: {sources}\nconst [a] = (() => {{\nvar b=new URL(c);\nreturn [b];\n}})();\n// workflow.ts\nnew URL(a);\n"
+            );
+            let outcome = Outcome::Threw { message: "URL is not defined".into(), line: Some(line) };
+            let limits = Limits::default();
+            let args = serde_json::Map::new();
+            let facts =
+                Facts { code: &code, args: &args, limits: &limits, wall: Duration::ZERO, reads: &[], notes: &[] };
+            explain(&outcome, &facts).unwrap().headline
+        };
+        assert_eq!(headline("@some/sdk", 3), "URL is not defined, and the package @some/sdk needs it");
+        assert_eq!(headline("a, b", 3), "URL is not defined, and one of the packages a, b needs it");
+        assert_eq!(headline("@some/sdk", 7), "URL is not defined", "that line is the author's");
     }
 
     #[test]

@@ -13,6 +13,7 @@ use oxc::semantic::{Reference, Semantic, SemanticBuilder};
 use oxc::span::{GetSpan, SourceType, Span};
 
 use crate::lint::{Hazard, Severity, first_event, location, unawaited};
+use crate::model::bundle::libraries;
 use crate::model::foreign_packages;
 
 /// The module that removes everything but the language from a run. It lists the names that stay.
@@ -144,9 +145,10 @@ pub(crate) fn find_with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) 
     found.extend(unawaited.map(|(span, severity, problem)| hazard_at(code, span, severity, problem)));
     found.extend(timestamps_in_milliseconds(code));
     found.retain(|hazard| !hazard.line.is_some_and(is_library));
+    let library = libraries::in_words(code).unwrap_or_else(|| "a library".to_owned());
     found.extend(missing_in_libraries.into_iter().map(|name| {
         let problem =
-            format!("a library refers to `{name}`, which does not exist in a run: test the functions that you use");
+            format!("{library} refers to `{name}`, which does not exist in a run: test the functions that you use");
         Hazard::new(Severity::Warning, Code::CodeMistake, problem)
     }));
     found.sort_by_key(|hazard| (hazard.line, hazard.problem.clone()));
@@ -235,6 +237,12 @@ mod tests {
         ] {
             assert_eq!(find(fine), [], "{fine}");
         }
+    }
+
+    #[test]
+    fn a_package_that_refers_to_a_missing_global_is_named() {
+        let found = find_with_libraries("// From npm: @some/sdk\nconst a = () => new URL('');\n", &|line| line <= 2);
+        assert_matches!(&found[..], [one] if one.problem.starts_with("the package @some/sdk refers to `URL`"), "{found:?}");
     }
 
     #[test]

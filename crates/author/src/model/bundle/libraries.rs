@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail, ensure};
+use ditto_host::Untrusted;
 
 use crate::model::bundle::module::{Binding, Edit, Export, Import, Imported, Module, is_local};
 use crate::model::bundle::{Bundle, Piece, apply_edits};
@@ -73,6 +74,22 @@ fn split(code: &str) -> Option<(&str, &str)> {
         return None;
     }
     code.split_once("\n})();\n// ")
+}
+
+/// Names the libraries in the code, if it has any. Minified code does not show to which of several a line belongs.
+pub(crate) fn in_words(code: &str) -> Option<String> {
+    let sources = code.lines().next()?.strip_prefix(HEADING)?;
+    let lead = if sources.contains(", ") { "one of the packages" } else { "the package" };
+    Some(format!("{lead} {}", Untrusted(sources)))
+}
+
+/// As [`in_words`], if this line of the code belongs to the libraries.
+pub(crate) fn at_line(code: &str, line: u32) -> Option<String> {
+    let (libraries, _) = split(code)?;
+    if line as usize > libraries.lines().count() {
+        return None;
+    }
+    in_words(code)
 }
 
 /// Recovers two pieces from published code: the libraries, and all of the author's files under `name`.
