@@ -16,7 +16,7 @@ use serde::Serialize;
 use super::attempts::AnvilAttempts;
 use super::deployment::DEPLOYER;
 use super::node::Transaction;
-use super::publication::Installed;
+use super::publication::{Installed, fetch_followed};
 use super::{artifacts, idle};
 use crate::chain::feeds::FeedFlags;
 use crate::chain::history::Chains;
@@ -112,17 +112,18 @@ struct Test<'a> {
 
 /// Publishes the workflow if it has changed, and executes at most one run.
 pub(crate) async fn run(options: &TestOptions, notes: &Notes) -> anyhow::Result<Report> {
-    let project = Project::open(&options.path, &options.overrides)?;
+    let mut project = Project::open(&options.path, &options.overrides)?;
     ensure!(!project.manifest.overlap, "`overlap`: a test executes one run at a time, so add `--set overlap=false`");
     let unread_artifacts = match &options.artifacts {
         Some(dir) if !system::is_dir(dir) => bail!("--artifacts: there is no directory {}", dir.display()),
         Some(dir) => Some(dir.clone()),
         None => artifacts::foundry_out(&project.dir)?,
     };
+    let follows = Box::pin(fetch_followed(&mut project, &options.rpc)).await?;
     let decoder = Decoder::gather(&project.manifest, &project.code);
     let installed = Installed::new(project, &options.rpc).await?;
     let publication = Box::pin(installed.publish(&decoder)).await?;
-    let report = Report {
+    let mut report = Report {
         name: installed.project.manifest.name.clone(),
         workflow: publication.id,
         account: installed.account,
@@ -130,6 +131,7 @@ pub(crate) async fn run(options: &TestOptions, notes: &Notes) -> anyhow::Result<
         diagnostics: publication.warnings,
         ..Report::default()
     };
+    report.diagnostics.extend(follows.map(|follows| Code::Curator.note(format!("it runs {}", follows.in_words()))));
     let mut test = Test { options, installed, decoder, unread_artifacts, report };
     // Each operation handles at least one item.
     for _ in 0..MAX_ITEMS {

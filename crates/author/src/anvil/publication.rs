@@ -1,7 +1,10 @@
 //! Brings a project onto anvil: the contracts, the account and the workflow, each only if it is missing or has changed.
+//!
+//! A test has no curators. So a follower is published with the code of one version, and the policy that is in force for it.
 
-use alloy::primitives::Address;
-use anyhow::{Context, bail, ensure};
+use alloy::primitives::{Address, keccak256};
+use alloy::sol_types::SolValue;
+use anyhow::{Context, bail};
 use ditto_chain::ChainConfig;
 use ditto_evaluator::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
@@ -12,6 +15,7 @@ use super::node::{Anvil, Transaction};
 use crate::chain::block::{Block, Rules};
 use crate::chain::block_override::BlockOverride;
 use crate::chain::cache::Cache;
+use crate::chain::following::{self, Following};
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, RpcFlag};
 use crate::chain::versions;
@@ -19,6 +23,7 @@ use crate::chain::wallet::Wallet;
 use crate::dry_run::compile::build;
 use crate::lint;
 use crate::model::decoder::Decoder;
+use crate::model::manifest::FollowedPolicy;
 use crate::model::project::Project;
 use crate::send::plan::{self, Choices, Inputs, Plan};
 use crate::send::{modules, onchain, preparation};
@@ -42,17 +47,44 @@ pub(super) struct Publication {
     pub warnings: Vec<Diagnostic>,
 }
 
+/// Gives a follower its curator's version, from the manifest's own network. Without an endpoint for that, anvil must be its
+/// fork.
+pub(super) async fn fetch_followed(project: &mut Project, flags: &[RpcFlag]) -> anyhow::Result<Option<Following>> {
+    let manifest = &mut project.manifest;
+    if manifest.follow.is_none() {
+        return Ok(None);
+    }
+    if manifest.chains.get(&manifest.target_chain).is_some_and(|chain| chain.rpc.is_empty()) {
+        nodes::apply(manifest, flags)?;
+    }
+    manifest.policy.assume_fee_cap();
+    following::fetch(project).await.context("cannot read the curator's version from the manifest's network")
+}
+
+/// Lets the rules for saving state name the test's registry in place of the network's.
+fn replace_registry(followed: &mut FollowedPolicy, real: Address, tested: Address) {
+    for rule in followed.curator.rules.iter_mut().chain(&mut followed.follower.rules) {
+        if rule.target == real {
+            rule.target = tested;
+        }
+    }
+}
+
 impl Installed {
     /// Replaces the manifest's network by one on the anvil that the flags name.
     pub(super) async fn new(mut project: Project, flags: &[RpcFlag]) -> anyhow::Result<Self> {
         let manifest = &mut project.manifest;
-        ensure!(manifest.follow.is_none(), "`follow`: a test has no curators, so test the curator's own directory");
         let target = manifest.target_chain;
         let url = nodes::url_for(flags, target).context("name your anvil with `--rpc URL`")?;
         let mut chain = ChainConfig { timeout_ms: TIMEOUT_MS, ..ChainConfig::new(vec![url.into()]) };
         let anvil = Anvil::connect(target, &chain).await?;
         let deployed = deployment::deploy_contracts(&anvil, &project.dir).await?;
         chain.contracts = Some(deployed.contracts);
+        if let Some(real) = manifest.contracts()
+            && let Some(followed) = &mut manifest.followed_policy
+        {
+            replace_registry(followed, real.registry, deployed.contracts.registry);
+        }
         nodes::apply(manifest, flags)?;
         manifest.chains.insert(target, chain);
         manifest.set_network(Some(deployed.schedule));
@@ -121,7 +153,11 @@ impl Installed {
         let _cache = Cache::open(network);
         let manifest = &self.project.manifest;
         let wallet = Wallet::read(&network.rpc, self.account, network.block.hash).await?;
-        let wanted = plan::wanted(manifest, build(&self.project)?.code, None, wallet)?;
+        let mut wanted = plan::wanted(manifest, build(&self.project)?.code, None, wallet)?;
+        if let Some(followed) = &manifest.followed_policy {
+            wanted.policy = followed.in_force().abi_encode().into();
+            wanted.policy_hash = keccak256(&wanted.policy);
+        }
         let found = onchain::read(network, &wanted.lookup()).await?;
         let choices = Choices { is_test: true, ..Choices::default() };
         let inputs = Inputs { network, manifest, choices, found: &found, decoder, script: None };

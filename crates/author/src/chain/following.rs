@@ -12,6 +12,7 @@ use serde::Serialize;
 use crate::chain::block::Block;
 use crate::chain::curators::{signing, text, versions};
 use crate::chain::nodes::{self, At};
+use crate::model::bundle::libraries;
 use crate::model::manifest::FollowedPolicy;
 use crate::model::outcome::Attempt;
 use crate::model::project::Project;
@@ -188,6 +189,8 @@ pub(crate) async fn fill(
     let version = now.context("`follow`: none of the curator's versions is in force")?;
     let code = content(rpc, registry, block, version.code).await?;
     (project.code, project.declared) = crate::model::restored::text_or_calls(&code)?;
+    project.code_path = "curated.ts".into();
+    project.pieces = libraries::pieces(&project.code, &project.code_path);
     let followed = policies(rpc, registry, &follow, version, block).await?;
     if project.manifest.policy.allow.is_empty() {
         project.manifest.policy.allow = crate::model::restored::policy(&followed.in_force()).allow;
@@ -197,13 +200,13 @@ pub(crate) async fn fill(
     Ok(Some((follow, following)))
 }
 
-/// As [`fill`], for a command that has not connected yet.
+/// As [`fill`], for a command that has not connected yet. Returns which version the project now has.
 ///
 /// # Errors
 /// As [`fill`], or when the manifest names no registry.
-pub(crate) async fn fetch(project: &mut Project) -> anyhow::Result<()> {
+pub(crate) async fn fetch(project: &mut Project) -> anyhow::Result<Option<Following>> {
     if project.manifest.follow.is_none() {
-        return Ok(());
+        return Ok(None);
     }
     let target = project.manifest.target_chain;
     let contracts = project.manifest.contracts();
@@ -213,7 +216,8 @@ pub(crate) async fn fetch(project: &mut Project) -> anyhow::Result<()> {
     target_only.chains.retain(|id, _| *id == target);
     let nodes = nodes::connect(&target_only).await?;
     let block = nodes::blocks(&nodes, target, At::Latest, &[]).await?[&target];
-    fill(project, &nodes[&target], &contracts, &block).await.map(drop)
+    let followed = fill(project, &nodes[&target], &contracts, &block).await?;
+    Ok(followed.map(|(_, following)| following))
 }
 
 /// The policy of a curator's version, and what the owner signed.

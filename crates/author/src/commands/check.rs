@@ -1,17 +1,20 @@
-//! `workflow check`: checks everything about a workflow that needs no chain.
+//! `workflow check`: checks everything about a workflow that needs no chain. Only a follower's code and policy are read
+//! from one.
 
 use std::ops::Range;
 use std::path::PathBuf;
 
 use clap::Args;
 use ditto_evaluator::Code;
+use ditto_host::Untrusted;
 use ditto_host::terminal::{BAD, DIM, GOOD, WARNING, hanging};
 use ditto_sandbox_api::job::{Input, Job};
 use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::Outcome;
 use serde::Serialize;
 
-use crate::chain::run_report;
+use crate::chain::nodes::{self, RpcFlag};
+use crate::chain::{following, run_report};
 use crate::dry_run::compile::build;
 use crate::dry_run::explain::{Facts, explain};
 use crate::dry_run::runner::Runner;
@@ -20,6 +23,7 @@ use crate::lint::typecheck::{self, Types};
 use crate::lint::{self, Hazard, Severity, sample};
 use crate::model::decoder::Decoder;
 use crate::model::limits::daily;
+use crate::model::manifest::{Demand, FollowedPolicy, Refuser};
 use crate::model::project::{Declared, MAX_UPLOAD, Project};
 use crate::model::units::{bytes, counted};
 use crate::model::{describe, due, limits, publication, schedule};
@@ -30,6 +34,9 @@ pub(crate) struct CheckOptions {
     /// The workflow's directory, or its manifest
     #[arg(default_value = ".")]
     pub path: PathBuf,
+    /// Endpoint from which a curator's version is read. Overrides the manifest
+    #[arg(long, value_name = "URL")]
+    pub rpc: Option<RpcFlag>,
     /// Print the findings as JSON
     #[arg(long)]
     pub json: bool,
@@ -89,11 +96,15 @@ impl Finding {
 /// Runs and prints all checks, and returns whether none failed.
 ///
 /// # Errors
-/// When there is no workflow to check, or its manifest cannot be read.
-pub(crate) fn run(options: &CheckOptions) -> anyhow::Result<bool> {
-    let project = Project::open(&options.path, &options.overrides)?;
-    project.has_own_code()?;
-    let findings = check(&project);
+/// When there is no workflow to check, or its manifest or its curator's version cannot be read.
+pub(crate) async fn run(options: &CheckOptions) -> anyhow::Result<bool> {
+    let mut project = Project::open(&options.path, &options.overrides)?;
+    nodes::apply(&mut project.manifest, options.rpc.as_slice())?;
+    let mut findings = Vec::new();
+    if let Some(follows) = following::fetch(&mut project).await? {
+        findings.push(Finding::new("follows", Status::Ok, follows.in_words()).coded(Code::Curator));
+    }
+    findings.extend(check(&project));
     let good = findings.iter().all(|CodedFinding { finding, .. }| finding.status != Status::Failed);
     if options.json {
         let text = serde_json::json!({ "workflow": project.manifest.name, "ok": good, "checks": findings });
@@ -272,13 +283,21 @@ fn steps(project: &Project, declared: &Declared) -> Finding {
     let decoder = Decoder::gather(&project.manifest, "");
     let calls: Vec<String> =
         run_report::of_calls(&declared.calls, &decoder).iter().map(crate::chain::run_report::in_words).collect();
+    let followed = project.manifest.followed_policy.as_ref();
     let verdict = publication::policy(&project.manifest)
         .ok()
+        .map(|own| followed.map_or(own, FollowedPolicy::in_force))
         .map(|policy| policy_check::policy(&project.manifest, &policy, &declared.calls, &decoder))
         .filter(|verdict| !verdict.allowed);
     match verdict {
         Some(verdict) => {
-            let fix = verdict.fix.map(|fix| format!("\nIf it is meant to be, write in workflow.toml:\n{fix}"));
+            let demand = Demand { calls: &declared.calls, ..Demand::default() };
+            let fix = match followed.and_then(|followed| followed.refuser(demand)) {
+                Some(refuser @ (Refuser::Curator | Refuser::Both)) => Some(format!("\n{}", refuser.in_words())),
+                Some(Refuser::Follower) | None => {
+                    verdict.fix.map(|fix| format!("\nIf it is meant to be, write in workflow.toml:\n{fix}"))
+                }
+            };
             let breach = verdict.breach.unwrap_or_default();
             let detail = format!("the policy refuses them: {breach}{}", fix.unwrap_or_default());
             Finding::new("steps", Status::Failed, detail)
@@ -323,6 +342,9 @@ fn code(project: &Project) -> Finding {
 }
 
 fn types(project: &Project) -> Finding {
+    if project.manifest.follow.is_some() {
+        return Finding::new("types", Status::Skipped, "the code is the curator's");
+    }
     match typecheck::check(&project.dir, &project.code_path) {
         Types::Fit => Finding::new("types", Status::Ok, "tsc found no errors"),
         Types::Wrong(lines) => Finding::new("types", Status::Failed, lines.join("\n")),
@@ -404,7 +426,7 @@ fn outcome_finding(
         Some(explanation) => Finding {
             what,
             status: Status::Failed,
-            detail: format!("{}\n{}", explanation.headline, explanation.advice),
+            detail: format!("{}\n{}", Untrusted(&explanation.headline).multiline(), explanation.advice),
             line: explanation.line,
             columns: explanation.columns,
         },

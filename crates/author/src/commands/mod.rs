@@ -111,7 +111,7 @@ enum WorkflowCommand {
     /// Create workflows from Ditto workflow documents, a payroll's CSV file, a Gelato resolver, or an
     /// Automation-compatible contract (`import upkeep ADDRESS`)
     Import(Box<import::ImportOptions>),
-    /// Compile the code, and check triggers, policy and types. Needs no chain
+    /// Compile the code, and check triggers, policy and types. Needs no chain, unless it follows a curator
     Check(check::CheckOptions),
     /// Run the workflow once against its chains. Sends nothing
     Run(crate::dry_run::simulation::RunOptions),
@@ -164,7 +164,7 @@ impl WorkflowCommand {
             Self::Account(command) => Box::pin(account::run(&command)).await?,
             Self::New(options) => scaffold::new(&options)?,
             Self::Import(options) => return Box::pin(import::run(&options)).await,
-            Self::Check(options) => return check::run(&options),
+            Self::Check(options) => return Box::pin(check::run(&options)).await,
             Self::Network(options) => Box::pin(network::run(&options)).await?,
             Self::Build(options) => build::run(&options)?,
             Self::Run(options) => return Box::pin(run::run(options)).await,

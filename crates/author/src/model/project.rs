@@ -117,7 +117,7 @@ impl Project {
         Ok(())
     }
 
-    /// Rejects a workflow that follows a curator. For offline commands.
+    /// Rejects a workflow that follows a curator. For commands that only concern an author's own code.
     ///
     /// # Errors
     /// Explains where its code is.

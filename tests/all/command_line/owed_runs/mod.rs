@@ -1,5 +1,6 @@
 //! `workflow test` executes the runs that a network owes, and says why it executes none.
 
+mod followed;
 mod imported;
 mod messages;
 mod modelled;
