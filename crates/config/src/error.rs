@@ -88,6 +88,15 @@ pub enum ConfigError {
         parent: String,
         parent_origin: Box<Origin>,
     },
+    /// A flag's key leads into a list, but to none of its elements.
+    #[error("`{key}` ({origin}) names no element of the list `{list}`: it has {length}, numbered from 0")]
+    NoElement {
+        key: String,
+        origin: Origin,
+        /// The list's key.
+        list: String,
+        length: usize,
+    },
     /// An unknown key.
     #[error("unknown key `{key}` ({origin}){}; known here: {known}",
         meant.as_ref().map_or_default(|meant| format!("; {meant}")))]

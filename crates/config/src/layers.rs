@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
+use std::ops::Range;
 use std::path::Path;
 
 use ditto_host::{exposed, text};
@@ -93,7 +94,9 @@ impl Layers {
                 continue;
             }
             let origin = Origin::Environment(name.clone());
-            if self.origins.get(&key) == Some(&Origin::Flag) {
+            // Only a flag sets a list's element.
+            let has_flagged_element = self.origins.range(keys_in_list(&key)).next().is_some();
+            if self.origins.get(&key) == Some(&Origin::Flag) || has_flagged_element {
                 continue;
             }
             let text = value.into_string().map_err(|_| ConfigError::NotText { name })?;
@@ -119,8 +122,8 @@ impl Layers {
             None => self.set(key, Value::String(text), origin)?,
             Some(toml::Value::Table(table)) => self.set_table(key, table, &|_| origin.clone())?,
             Some(value) => {
-                self.set(key, to_json(value), origin)?;
-                self.ambiguous.insert(key.to_owned(), text);
+                let key = self.insert(key, to_json(value), origin)?;
+                self.ambiguous.insert(key, text);
             }
         }
         Ok(())
@@ -175,26 +178,42 @@ impl Layers {
     }
 
     pub fn set(&mut self, key: &str, value: Value, origin: &Origin) -> Result<(), ConfigError> {
+        self.insert(key, value, origin)?;
+        Ok(())
+    }
+
+    /// Sets a value, and returns its key as errors write it. A flag may lead into a list: `peers.0` becomes `peers[0]`.
+    fn insert(&mut self, key: &str, value: Value, origin: &Origin) -> Result<String, ConfigError> {
         // First, so that the errors below cannot show a private key either.
         exposed::typed(key);
         register_secrets(&value);
-        let mut levels: Vec<&str> = key.split('.').collect();
-        let last = levels.pop().unwrap_or_default();
-        if last.is_empty() || levels.contains(&"") {
+        if key.split('.').any(str::is_empty) {
             return Err(ConfigError::Malformed { key: key.to_owned(), origin: origin.clone() });
         }
-        let mut table = &mut self.tree;
-        let mut walked = String::new();
+        let mut levels = key.split('.');
+        let mut walked = levels.next().unwrap_or_default().to_owned();
+        let mut place = self.tree.entry(walked.as_str()).or_insert_with(|| Value::Object(Map::new()));
         for level in levels {
-            if !walked.is_empty() {
-                walked.push('.');
-            }
-            walked.push_str(level);
-            let below = table.entry(level).or_insert_with(|| Value::Object(Map::new()));
-            table = match below {
-                Value::Object(table) => table,
+            place = match place {
+                Value::Object(table) => {
+                    walked.push('.');
+                    walked.push_str(level);
+                    table.entry(level).or_insert_with(|| Value::Object(Map::new()))
+                }
+                Value::Array(list) if *origin == Origin::Flag => {
+                    let length = list.len();
+                    let Some(index) = level.parse::<usize>().ok().filter(|index| *index < length) else {
+                        let (key, origin) = (key.to_owned(), origin.clone());
+                        return Err(ConfigError::NoElement { key, origin, list: walked, length });
+                    };
+                    walked = format!("{walked}[{index}]");
+                    &mut list[index]
+                }
                 _ => {
-                    let parent_origin = Box::new(self.origins.get(&walked).cloned().unwrap_or(Origin::Default));
+                    // A file's list has one origin for all its elements.
+                    let outermost = walked.split('[').next().unwrap_or_default();
+                    let parent_origin = self.origins.get(&walked).or(self.origins.get(outermost));
+                    let parent_origin = Box::new(parent_origin.cloned().unwrap_or(Origin::Default));
                     return Err(ConfigError::NotATable {
                         key: key.to_owned(),
                         origin: origin.clone(),
@@ -205,16 +224,19 @@ impl Layers {
             };
         }
         // An empty table does not change an existing one.
-        if value.as_object().is_some_and(Map::is_empty) && table.get(last).is_some_and(Value::is_object) {
-            return Ok(());
+        let has_origin = self.origins.contains_key(&walked);
+        let is_existing_table = place.as_object().is_some_and(|table| has_origin || !table.is_empty());
+        if is_existing_table && value.as_object().is_some_and(Map::is_empty) {
+            return Ok(walked);
         }
-        table.insert(last.to_owned(), value);
-        // These are the keys that begin with `key.`, because `/` is the character after `.`.
-        let below = format!("{key}.")..format!("{key}/");
-        self.origins.extract_if(below, |_, _| true).for_each(drop);
-        self.origins.insert(key.to_owned(), origin.clone());
-        self.ambiguous.remove(key);
-        Ok(())
+        *place = value;
+        for below in [keys_in_table(&walked), keys_in_list(&walked)] {
+            self.origins.extract_if(below.clone(), |_, _| true).for_each(drop);
+            self.ambiguous.extract_if(below, |_, _| true).for_each(drop);
+        }
+        self.origins.insert(walked.clone(), origin.clone());
+        self.ambiguous.remove(&walked);
+        Ok(walked)
     }
 
     /// The value of a key.
@@ -229,6 +251,16 @@ impl Layers {
         let names = |key: &String| self.get(key)?.as_str().map(str::to_owned);
         self.origins.keys().filter(|key| names_secret(key)).filter_map(names).collect()
     }
+}
+
+/// The keys that begin with `key.`, because `/` is the character after `.`.
+fn keys_in_table(key: &str) -> Range<String> {
+    format!("{key}.")..format!("{key}/")
+}
+
+/// The keys that begin with `key[`, because the backslash is the character after `[`.
+fn keys_in_list(key: &str) -> Range<String> {
+    format!("{key}[")..format!("{key}\\")
 }
 
 /// The value of a dotted key in a tree.

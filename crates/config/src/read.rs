@@ -162,7 +162,11 @@ fn touches(key: &str, leaf: &str) -> bool {
 }
 
 fn put(tree: &mut Value, key: &str, value: Value) {
-    if let Some(target) = key.split('.').try_fold(tree, |value, level| value.get_mut(level)) {
+    let target = key.split(['.', '[']).try_fold(tree, |value, level| match level.strip_suffix(']') {
+        Some(index) => value.get_mut(index.parse::<usize>().ok()?),
+        None => value.get_mut(level),
+    });
+    if let Some(target) = target {
         *target = value;
     }
 }

@@ -439,6 +439,19 @@ fn a_value_replaces_only_the_origins_below_its_key() {
 }
 
 #[test]
+fn a_flag_sets_one_element_of_a_list() {
+    let file = "peers = ['a', 'b']";
+    let loaded = read(file, &[("DITTO_PEERS", "['c']")], &[("peers.1", "7")]).unwrap();
+    assert_eq!(loaded.value.peers, ["a", "7"], "the number is read again as text, and the variable yields");
+    assert_eq!(loaded.origin("peers[1]"), Origin::Flag);
+    for key in ["peers.2", "peers.first"] {
+        refused(file, &[], &[(key, "c")], &[key, "no element of the list `peers`: it has 2"]);
+    }
+    refused(file, &[], &[("peers.0.name", "c")], &["`peers[0]`, which is a single value", "line 1"]);
+    refused(file, &[("DITTO_PEERS__0", "c")], &[], &["DITTO_PEERS__0", "single value"]);
+}
+
+#[test]
 fn an_endless_file_is_refused() {
     let Err(ConfigError::Unreadable { cause, .. }) = Layers::new().file(Path::new("/dev/zero")).map(drop) else {
         panic!("it was read");

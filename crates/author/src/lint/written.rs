@@ -51,6 +51,11 @@ pub(crate) fn check(manifest: &Manifest, written: &Value) -> Vec<Hazard> {
     let mistyped = mistyped_addresses(written).into_iter();
     let mut found: Vec<Hazard> =
         mistyped.map(|error| Hazard::new(Severity::Error, Code::ManifestMistake, error.to_string())).collect();
+    if manifest.name.trim().is_empty() {
+        let problem = "`name` is empty: write one, because it identifies the workflow. If it is published without one, cancel \
+                       that workflow first";
+        found.push(Hazard::new(Severity::Error, Code::ManifestMistake, problem));
+    }
     found.extend(arguments(&Value::Object(manifest.args.clone())));
     found.extend(stand_in(manifest));
     found.extend(
@@ -219,6 +224,15 @@ mod tests {
         let entry = serde_json::json!({ "target": "$args.token", "budget": { "per_day": "1 ether" } });
         let file = serde_json::json!({ "args": { "token": PLACEHOLDER_RECIPIENT }, "policy": { "allow": [entry] } });
         assert_eq!(budgets_in_ether(&file)[0].1, PLACEHOLDER_RECIPIENT);
+    }
+
+    #[test]
+    fn a_manifest_without_a_name_loads_but_is_a_mistake() {
+        for name in ["", " "] {
+            let found = check(&load(&GOOD.replace("top-up", name)).unwrap(), &Value::Null);
+            assert_eq!(found.len(), 1, "{found:?}");
+            assert!(found[0].severity == Severity::Error && found[0].problem.starts_with("`name` is empty"));
+        }
     }
 
     #[test]

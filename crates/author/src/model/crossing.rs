@@ -1,10 +1,11 @@
 //! Converts `once_per_crossing` and `rearm_at` into the option for operators.
 
-use alloy::primitives::B256;
+use alloy::primitives::{Address, B256};
 use ditto_workflow::registry::crossing::{CrossingError, CrossingOption};
 use ditto_workflow::registry::triggers::{Condition, PublishedTrigger, Trigger};
 use serde_json::Value;
 
+use crate::model::declared::call_with_account;
 use crate::model::document::{self, TriggerKind};
 use crate::model::manifest::{ManifestError, TriggerTable};
 
@@ -34,7 +35,8 @@ pub(crate) fn option(
 /// Reads a value exactly as the condition's threshold is read.
 fn level(params: &Value, value: &Value) -> Result<B256, String> {
     let unordered = || CrossingError::Unordered.to_string();
-    let mut params = params.clone();
+    // The level does not depend on the account.
+    let mut params = call_with_account(params, Address::ZERO);
     *params.pointer_mut("/onchainCondition/value").ok_or_else(unordered)? = value.clone();
     let published = document::single_trigger(TriggerKind::Onchain, &params, "");
     let condition = Condition::parse(&published.map_err(|error| error.problem)?.data)?;

@@ -61,15 +61,20 @@ pub(crate) fn function_of(step: &Value) -> Option<Function> {
 }
 
 fn with_account(steps: &[Value], account: Address) -> Vec<Value> {
-    let mut steps = steps.to_vec();
-    for step in &mut steps {
-        let Some(function) = function_of(step) else { continue };
-        let Some(Value::Array(args)) = step.get_mut("args") else { continue };
+    steps.iter().map(|step| call_with_account(step, account)).collect()
+}
+
+/// A step or a condition, with this address for `"$account"` in its arguments.
+pub(crate) fn call_with_account(call: &Value, account: Address) -> Value {
+    let mut call = call.clone();
+    if let Some(function) = function_of(&call)
+        && let Some(Value::Array(args)) = call.get_mut("args")
+    {
         for (param, value) in function.inputs.iter().zip(args) {
             insert_account(account, param, value);
         }
     }
-    steps
+    call
 }
 
 /// Replaces the placeholder only where an address is expected. In a `string`, it is ordinary text.

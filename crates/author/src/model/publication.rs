@@ -13,6 +13,7 @@ use ditto_workflow::registry::triggers::{
     EventFilter, KIND_INTERVAL, KIND_LIMIT, MAX_TRIGGERS, PublishedTrigger, Trigger,
 };
 
+use crate::model::declared::call_with_account;
 use crate::model::document::{self, MILLISECONDS, TriggerKind};
 use crate::model::manifest::{AllowTable, Manifest, ManifestError, OnFailure, TriggerTable, selector};
 use crate::model::{calendar, crossing, limits, schedule, urgency};
@@ -33,7 +34,7 @@ pub(crate) fn triggers(manifest: &Manifest) -> Result<Vec<PublishedTrigger>, Man
     }
     let mut published = Vec::with_capacity(manifest.triggers.len() + 1);
     for (index, table) in manifest.triggers.iter().enumerate() {
-        let trigger = trigger(index, table)?;
+        let trigger = trigger(index, table, manifest.account.unwrap_or_default())?;
         check_chain_is_listed(index, &trigger, manifest)?;
         published.push(trigger);
     }
@@ -73,7 +74,7 @@ fn check_chain_is_listed(index: usize, published: &PublishedTrigger, manifest: &
     Err(ManifestError::new(format!("triggers[{index}].{kind}.chainId"), problem))
 }
 
-fn trigger(index: usize, table: &TriggerTable) -> Result<PublishedTrigger, ManifestError> {
+fn trigger(index: usize, table: &TriggerTable, account: Address) -> Result<PublishedTrigger, ManifestError> {
     let wrong = |problem: String| ManifestError::new(format!("triggers[{index}]"), problem);
     let from_params = |kind: TriggerKind, name: &str, params: &serde_json::Value| {
         let path = format!("triggers[{index}].{name}");
@@ -108,7 +109,7 @@ fn trigger(index: usize, table: &TriggerTable) -> Result<PublishedTrigger, Manif
             from_params(TriggerKind::Event, "event", params)
         }
         TriggerTable { cron: None, every: None, phase: None, event: None, onchain: Some(params), .. } => {
-            from_params(TriggerKind::Onchain, "onchain", params)
+            from_params(TriggerKind::Onchain, "onchain", &call_with_account(params, account))
         }
         _ => {
             Err(wrong("write one of `cron`, `every` (with `phase`, if you like), `feed`, `event` and `onchain`".into()))
@@ -457,6 +458,16 @@ mod tests {
 
     fn with(top: &str, trigger: &str) -> Manifest {
         load(&format!("{top}\n{}", GOOD.replace("cron = \"0 * * * *\"", trigger))).unwrap()
+    }
+
+    #[test]
+    fn a_condition_can_name_the_account() {
+        let published = |owner: &str| {
+            let condition = BELOW.replace("f()", "f(address)").replace("[]", &format!("['{owner}']"));
+            let manifest = with("", &format!("{condition}\nrearm_at = -1"));
+            (triggers(&manifest).unwrap()[0].data.clone(), published_args(&manifest, Beside::default()).unwrap())
+        };
+        assert_eq!(published("$account"), published("0x00000000000000000000000000000000000000aa"));
     }
 
     #[test]

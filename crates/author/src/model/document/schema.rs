@@ -39,10 +39,7 @@ pub(crate) fn steps(_: &mut SchemaGenerator) -> Schema {
     let mut step = table(&json!({
         "target": address("The contract to call, or the recipient of ether."),
         "abi": signature("The function's signature or its item of a JSON ABI. Empty for a plain transfer of ether."),
-        "args": {
-            "type": "array",
-            "description": "The function's arguments. Write large numbers as strings, and `$account` for the account's address.",
-        },
+        "args": arguments(),
         "value": { "type": ["string", "number"], "description": "The ether to send, in wei." },
     }));
     // Steps that were copied from a document may have these keys.
@@ -87,7 +84,9 @@ fn signature(description: &str) -> Value {
 }
 
 fn arguments() -> Value {
-    json!({ "type": "array", "description": "The function's arguments. Write large numbers as strings." })
+    let description =
+        "The function's arguments. Write large numbers as strings, and `$account` for the account's address.";
+    json!({ "type": "array", "description": description })
 }
 
 fn chain_id() -> Value {

@@ -35,7 +35,7 @@ use crate::system;
 
 /// Variables with this prefix override the file. RPC URLs with passwords belong there.
 const PREFIX: &str = "WORKFLOW_";
-/// Stands for the workflow's account, in the arguments of steps and in `where`.
+/// Stands for the workflow's account, in the arguments of steps and conditions, and in `where`.
 pub(crate) const ACCOUNT: &str = "$account";
 
 #[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
@@ -483,6 +483,18 @@ mod tests {
             crate::model::limits::explicit(&manifest).unwrap().unwrap().encoded
         };
         assert_eq!(limits(ACCOUNT), limits("0x00000000000000000000000000000000000000aa"));
+    }
+
+    #[test]
+    fn a_flag_reaches_one_entry_of_the_policy() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(file.path(), GOOD).unwrap();
+        // TOML reads this address as a number.
+        let target = Address::with_last_byte(9);
+        let flags = [("policy.allow.1.target".to_owned(), target.to_string())];
+        let allow = Manifest::load(file.path(), &flags).unwrap().value.policy.allow;
+        assert_eq!([allow[0].target, allow[1].target], [Address::with_last_byte(1), target]);
+        assert!(allow[1].call.is_some());
     }
 
     #[test]
