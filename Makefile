@@ -205,6 +205,7 @@ jobs: setup-scenarios programs ## payroll, billing, orders and other jobs at the
 	$(PYTHON) -m scenarios.jobs.round_trips
 	$(PYTHON) -m scenarios.jobs.idle
 	$(PYTHON) -m scenarios.jobs.obstacles
+	$(PYTHON) -m scenarios.jobs.harvest
 	$(PYTHON) -m scenarios.jobs.vaults
 	$(PYTHON) -m scenarios.jobs.edits
 	$(PYTHON) -m scenarios.jobs.owners_year
@@ -217,6 +218,7 @@ jobs: setup-scenarios programs ## payroll, billing, orders and other jobs at the
 crash: setup-scenarios setup-geth programs ## only its market crash, on the bytecode of Uniswap and Aave
 	$(PYTHON) -m scenarios.crash --preset ethereum
 	$(PYTHON) -m scenarios.crash --preset base
+	$(PYTHON) -m scenarios.crash.liquidator
 	$(PYTHON) -m scenarios.crash.on_geth
 
 GWEI ?= 92

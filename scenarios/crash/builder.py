@@ -1,7 +1,6 @@
 """Makes the blocks, in which the network bids against other traffic."""
 
 import contextlib
-import math
 import time
 from dataclasses import dataclass
 from enum import IntEnum
@@ -24,8 +23,6 @@ CROWD_FUNDS = 10**9 * ETHER
 FEED_GAS = 60_000
 ARBITRAGE_GAS = 300_000
 BOT_GAS = 800_000
-# Nodes estimate the chain's pace from fewer blocks.
-PAST_BLOCKS = 32
 
 
 class Place(IntEnum):
@@ -57,21 +54,14 @@ class Builder:
         self.head = self.chain.block()
         self.bot_transactions: list[str] = []
 
-    def next_time(self) -> float:
-        """Slots begin a second after a block."""
-        pace = self.network.preset.block_seconds
-        origin = self.network.slots.genesis - 1
-        return origin + math.ceil((time.time() - origin) / pace) * pace
-
     def reach_present(self) -> None:
         self.chain.stop_mining()
-        upcoming = self.next_time()
-        for age in range(PAST_BLOCKS, 0, -1):
-            self.build(self.calm, int(upcoming - age * self.network.preset.block_seconds))
+        for timestamp in self.network.past_block_times():
+            self.build(self.calm, timestamp)
 
     def next_block(self, conditions: Conditions) -> Block:
         """Waits for the next block's time, and makes it."""
-        due = self.next_time()
+        due = self.network.next_block_time()
         self.network.pause(due - time.time())
         self.build(conditions, int(due))
         return self.head

@@ -109,7 +109,7 @@ class Crash:
         return self.builder.head
 
     def build_until(self, end: float, conditions: Conditions) -> None:
-        while self.builder.next_time() < end:
+        while self.network.next_block_time() < end:
             self.builder.next_block(conditions)
 
     def wait_for_operations(self, accounts: set[str], after: Block, conditions: Callable[[], Conditions]) -> None:

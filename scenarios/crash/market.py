@@ -142,8 +142,10 @@ class Aave:
             admin.send(self.provider, f"set{name}(address)", part)
         self.pool: str = read(market.chain, self.provider, "getPool() returns address")
         self.add_reserves()
-        reserve = read(market.chain, self.pool, "getReserveData(address) returns (uint256[10],address)", market.usdc)
-        self.debt_token: str = reserve[-1]
+        # After eight numbers, a reserve has its tokens for deposits, stable debt and variable debt.
+        reserve = "getReserveData(address) returns (uint256[8],address,address,address)"
+        self.collateral_token: str = read(market.chain, self.pool, reserve, market.weth)[1]
+        self.debt_token: str = read(market.chain, self.pool, reserve, market.usdc)[3]
         market.approve(admin, self.pool)
         self.supply(market.usdc, TRADER_USDC // 100, admin)
 

@@ -1,5 +1,6 @@
 """A network with a public chain's preset, whose nodes keep their default settings."""
 
+import math
 import time
 from dataclasses import dataclass, field
 
@@ -16,6 +17,8 @@ SETUP_SECONDS = 2 * HOUR
 VOTING_POWER = 100
 # As `ditto-network init` writes it.
 PUBLIC_AFTER_BLOCKS = 2
+# Nodes estimate the chain's pace from fewer blocks.
+PAST_BLOCKS = 32
 
 
 @dataclass(kw_only=True)
@@ -45,6 +48,17 @@ class CrashNetwork(JobNetwork):
         self.file.write_text(deployment.run("ditto-operator", "config", "show"))
         rules = self.settings()["network"]
         self.slots = Slots(rules["genesis_seconds"], rules["slot_seconds"])
+
+    def next_block_time(self) -> float:
+        """Slots begin a second after a block."""
+        pace = self.preset.block_seconds
+        origin = self.slots.genesis - 1
+        return origin + math.ceil((time.time() - origin) / pace) * pace
+
+    def past_block_times(self) -> list[int]:
+        """The timestamps of the blocks that bring the chain to the present."""
+        upcoming = self.next_block_time()
+        return [int(upcoming - age * self.preset.block_seconds) for age in range(PAST_BLOCKS, 0, -1)]
 
     def launch(self, name: str) -> None:
         """Announced builders need HTTPS, so the aggregator gets the local one as its own. Standbys submit publicly anyway."""

@@ -32,6 +32,11 @@ HEALTH_TOLERANCE = 0.001
 AUTHORS_AT_ONCE = 6
 
 
+def own_chain(network: JobNetwork) -> dict[str, str]:
+    """The replacement that moves a copied example from the devnet's chain to this network's."""
+    return {f"= {CHAIN_ID}\n": f"= {int(network.chain.ask('eth_chainId'), 16)}\n"}
+
+
 class Owners(Job):
     """Accounts with the same example. The market triggers them, so `run` only judges."""
 
@@ -53,8 +58,7 @@ class Owners(Job):
             self.market.maker.send(token, "transfer(address,uint256)", owner.account, amount)
 
     def publish_for(self, owners: Sequence[Owner], replacements: Mapping[str, str]) -> None:
-        chain = {f"= {CHAIN_ID}\n": f"= {int(self.network.chain.ask('eth_chainId'), 16)}\n"}
-        projects = [self.copy_example(owner, {**chain, **replacements}) for owner in owners]
+        projects = [self.copy_example(owner, {**own_chain(self.network), **replacements}) for owner in owners]
         publish_each(lambda index: self.publish_project(owners[index], projects[index]), len(owners), AUTHORS_AT_ONCE)
 
     def unserved_account(self) -> str | None:

@@ -342,3 +342,16 @@ contract Club is Subscriptions {
         token.setBalance(member, balance - fee);
     }
 }
+
+/// A vault's strategy, whose tokens are the reward for its next harvest.
+contract Strategy {
+    Token private immutable token;
+
+    constructor(Token token_) {
+        token = token_;
+    }
+
+    function harvest(address callFeeRecipient) external {
+        require(token.transfer(callFeeRecipient, token.balanceOf(address(this))));
+    }
+}
