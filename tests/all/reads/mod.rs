@@ -1,5 +1,7 @@
 //! Reads of runs, from the sandbox through cache and batcher to a real chain.
 
+mod calls;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
