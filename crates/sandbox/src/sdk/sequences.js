@@ -9,7 +9,7 @@ const { isArray } = Array;
 const { assign } = Object;
 const { stringify } = JSON;
 
-/** @typedef {Record<string, unknown>} Options */
+/** @typedef {Record<string, unknown> & { args?: unknown[] }} Options As a script gives them. */
 /** @typedef {{ to: string, data: string, value?: string, writes?: true }} Call */
 /** @typedef {{ result: unknown, status: "success" } | { error: Error, result: undefined, status: "failure" }} Decoded */
 /** @typedef {(method: string, params: string, make: (result: never) => unknown, failure: Error) => Promise<never>} Ask */
