@@ -1,4 +1,7 @@
-//! Lets the checks of one command share what they read about a block.
+//! Lets the checks of one command share what they have found out about a block.
+//!
+//! The native client keeps the answers to single requests. This keeps the results of whole searches, including failed ones, which
+//! the client would repeat. In WebAssembly, the client keeps nothing.
 //!
 //! A command holds the cache, and reads find it by their client and block. So a copy of a [`Network`] at another block
 //! does not share it.

@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use parking_lot::Mutex;
+use parking_lot::{Mutex, MutexGuard};
 
 /// Most pauses of one collection, so that a steady stream does not hold up the first request.
 const MAX_PAUSES: usize = 5;
@@ -32,7 +32,7 @@ impl<T> Default for Arrivals<T> {
 }
 
 impl<T> Arrivals<T> {
-    /// Returns whether the item is the first one. Its caller must then start a task that calls [`Self::collect`].
+    /// Returns whether the item is the first one. Its caller must then see to it that the items are taken.
     pub(crate) fn add(&self, item: T) -> bool {
         let mut waiting = self.waiting.lock();
         waiting.push(item);
@@ -52,8 +52,14 @@ impl<T> Arrivals<T> {
             }
             tokio::time::sleep(pause).await;
         }
+        self.wait_for_pause(pause, MAX_PAUSES).await;
+        std::mem::take(&mut *self.waiting.lock())
+    }
+
+    /// Waits until a pause passes without a new item, but for at most `max_pauses`.
+    pub(crate) async fn wait_for_pause(&self, pause: Duration, max_pauses: usize) {
         let mut last_count = 0;
-        for _ in 0..MAX_PAUSES {
+        for _ in 0..max_pauses {
             let waiting = self.waiting.lock().len();
             if waiting == last_count {
                 break;
@@ -61,6 +67,10 @@ impl<T> Arrivals<T> {
             last_count = waiting;
             tokio::time::sleep(pause).await;
         }
-        std::mem::take(&mut *self.waiting.lock())
+    }
+
+    /// The items, oldest first, for a caller that takes them itself.
+    pub(crate) fn items(&self) -> MutexGuard<'_, Vec<T>> {
+        self.waiting.lock()
     }
 }

@@ -1,9 +1,10 @@
 //! The request for each JSON-RPC method. [`Rpc`](crate::Rpc) sends the common ones singly, under the same names.
 
-use alloy::eips::BlockId;
+use alloy::eips::{BlockId, BlockNumberOrTag};
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use serde_json::{Value, json};
 
+use crate::wire::request::Validity;
 use crate::{Anchor, BlockOverrides, EthCall, Request, Simulation, StateOverrides};
 
 /// The endpoint's latest block.
@@ -15,6 +16,14 @@ pub const fn at(block: B256) -> BlockId {
     BlockId::hash_canonical(block)
 }
 
+/// The validity of an answer about the state of this block.
+fn of_state(block: BlockId) -> Validity {
+    match block {
+        BlockId::Hash(_) => Validity::Always,
+        BlockId::Number(_) => Validity::Momentary,
+    }
+}
+
 impl Request {
     /// Any method, with its parameters as JSON. It is for anvil's own methods, for forwarding, and for tests.
     #[must_use]
@@ -24,7 +33,7 @@ impl Request {
 
     #[must_use]
     pub fn chain_id() -> Self {
-        Self::new("eth_chainId", &json!([]))
+        Self::new("eth_chainId", &json!([])).valid(Validity::Always)
     }
 
     #[must_use]
@@ -34,7 +43,7 @@ impl Request {
 
     #[must_use]
     pub fn block_number() -> Self {
-        Self::new("eth_blockNumber", &json!([]))
+        Self::new("eth_blockNumber", &json!([])).valid(Validity::Head)
     }
 
     /// The tip that the node suggests.
@@ -47,8 +56,14 @@ impl Request {
     #[must_use]
     pub fn header(block: BlockId) -> Self {
         match block {
-            BlockId::Hash(hash) => Self::new("eth_getBlockByHash", &json!([hash.block_hash, false])),
-            BlockId::Number(number) => Self::new("eth_getBlockByNumber", &json!([number, false])),
+            BlockId::Hash(hash) => {
+                Self::new("eth_getBlockByHash", &json!([hash.block_hash, false])).valid(Validity::Always)
+            }
+            BlockId::Number(number) => {
+                let is_tag = !matches!(number, BlockNumberOrTag::Number(_));
+                let validity = if is_tag { Validity::Head } else { Validity::AtThisHead };
+                Self::new("eth_getBlockByNumber", &json!([number, false])).valid(validity)
+            }
         }
     }
 
@@ -67,27 +82,27 @@ impl Request {
     /// A block with its whole transactions.
     #[must_use]
     pub fn full_block(number: u64) -> Self {
-        Self::new("eth_getBlockByNumber", &json!([U64::from(number), true]))
+        Self::new("eth_getBlockByNumber", &json!([U64::from(number), true])).valid(Validity::AtThisHead)
     }
 
     #[must_use]
     pub fn balance(account: Address, block: BlockId) -> Self {
-        Self::new("eth_getBalance", &json!([account, block]))
+        Self::new("eth_getBalance", &json!([account, block])).valid(of_state(block))
     }
 
     #[must_use]
     pub fn code(account: Address, block: BlockId) -> Self {
-        Self::new("eth_getCode", &json!([account, block]))
+        Self::new("eth_getCode", &json!([account, block])).valid(of_state(block))
     }
 
     #[must_use]
     pub fn nonce(account: Address, block: BlockId) -> Self {
-        Self::new("eth_getTransactionCount", &json!([account, block]))
+        Self::new("eth_getTransactionCount", &json!([account, block])).valid(of_state(block))
     }
 
     #[must_use]
     pub fn storage(account: Address, slot: U256, block: BlockId) -> Self {
-        Self::new("eth_getStorageAt", &json!([account, B256::from(slot), block]))
+        Self::new("eth_getStorageAt", &json!([account, B256::from(slot), block])).valid(of_state(block))
     }
 
     /// An `eth_call`, anchored at its block.
@@ -99,43 +114,46 @@ impl Request {
     /// An `eth_call`.
     #[must_use]
     pub fn execute(call: &EthCall, block: BlockId) -> Self {
-        Self::new("eth_call", &json!([call, block]))
+        Self::new("eth_call", &json!([call, block])).valid(of_state(block))
     }
 
     /// An `eth_call` on a changed state.
     #[must_use]
     pub fn execute_with(call: &EthCall, block: BlockId, state: &StateOverrides) -> Self {
-        Self::new("eth_call", &json!([call, block, state]))
+        Self::new("eth_call", &json!([call, block, state])).valid(of_state(block))
     }
 
     /// An `eth_call` on a changed state, in a changed block.
     #[must_use]
     pub fn execute_in(call: &EthCall, block: BlockId, state: &StateOverrides, changed: BlockOverrides) -> Self {
-        Self::new("eth_call", &json!([call, block, state, changed]))
+        Self::new("eth_call", &json!([call, block, state, changed])).valid(of_state(block))
     }
 
     /// Without a block, the node chooses one. Some nodes take none.
     #[must_use]
     pub fn estimate_gas(call: &EthCall, block: Option<BlockId>) -> Self {
-        Self::new("eth_estimateGas", &block.map_or_else(|| json!([call]), |block| json!([call, block])))
+        match block {
+            Some(block) => Self::new("eth_estimateGas", &json!([call, block])).valid(of_state(block)),
+            None => Self::new("eth_estimateGas", &json!([call])),
+        }
     }
 
     pub(crate) fn simulate(simulation: &Simulation, after: BlockId) -> Self {
         let Simulation { calls, state, block, is_strict } = simulation;
         let block = json!({ "blockOverrides": block, "stateOverrides": state, "calls": calls });
         let options = json!({ "blockStateCalls": [block], "traceTransfers": !is_strict, "validation": is_strict });
-        Self::new("eth_simulateV1", &json!([options, after]))
+        Self::new("eth_simulateV1", &json!([options, after])).valid(of_state(after))
     }
 
     #[must_use]
     pub fn transaction(hash: B256) -> Self {
-        Self::new("eth_getTransactionByHash", &json!([hash]))
+        Self::new("eth_getTransactionByHash", &json!([hash])).valid(Validity::AtThisHead)
     }
 
     /// The transaction at this position of a block.
     #[must_use]
     pub fn transaction_at(block: B256, index: u64) -> Self {
-        Self::new("eth_getTransactionByBlockHashAndIndex", &json!([block, U64::from(index)]))
+        Self::new("eth_getTransactionByBlockHashAndIndex", &json!([block, U64::from(index)])).valid(Validity::Always)
     }
 
     /// Only some clients have this method, such as reth.
@@ -152,7 +170,7 @@ impl Request {
 
     #[must_use]
     pub fn receipt(hash: B256) -> Self {
-        Self::new("eth_getTransactionReceipt", &json!([hash]))
+        Self::new("eth_getTransactionReceipt", &json!([hash])).valid(Validity::AtThisHead)
     }
 
     #[must_use]

@@ -51,6 +51,19 @@ impl Anchor {
     }
 }
 
+/// How long a request's answer stays true.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum Validity {
+    /// It names its block by hash, or asks for the chain's id.
+    Always,
+    /// Only a reorganisation can change it.
+    AtThisHead,
+    /// It asks for the head, so it may reveal a reorganisation.
+    Head,
+    /// It may change at any time, or the request has an effect.
+    Momentary,
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Request {
     pub method: &'static str,
@@ -59,19 +72,36 @@ pub struct Request {
     pub anchor: Anchor,
     /// Whether it tests the node's EVM, and so must reach it unchanged, without a proof of its block.
     pub is_verbatim: bool,
+    pub(crate) validity: Validity,
 }
 
 impl Request {
     /// A request with these parameters, about no particular block.
     #[must_use]
     pub(crate) fn new(method: &'static str, params: &Value) -> Self {
-        Self { method, params: params.to_string(), anchor: Anchor::None, is_verbatim: false }
+        Self {
+            method,
+            params: params.to_string(),
+            anchor: Anchor::None,
+            is_verbatim: false,
+            validity: Validity::Momentary,
+        }
+    }
+
+    pub(super) fn valid(self, validity: Validity) -> Self {
+        Self { validity, ..self }
     }
 
     /// The same request about this block.
     #[must_use]
     pub fn anchored(self, anchor: Anchor) -> Self {
-        Self { anchor, ..self }
+        let validity = if anchor == Anchor::None { self.validity } else { Validity::Always };
+        Self { anchor, validity, ..self }
+    }
+
+    /// The same request, for a caller that waits for another answer than the one that it may have got before.
+    pub(crate) fn anew(self) -> Self {
+        self.valid(Validity::Momentary)
     }
 
     /// The same request, to be sent unchanged. Its answer must not decide a run.

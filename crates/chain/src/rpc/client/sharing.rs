@@ -1,19 +1,21 @@
 //! Lets the reads of a command, or of a visit to a page, share batches and answers.
 //!
 //! Reads that begin at about the same time go out in one batch, and each is sent once. So code that awaits independent reads
-//! together takes one round trip, and code that repeats a read takes none.
+//! together takes one round trip, and code that repeats a read takes none. A batch ends when its last asker has left.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use futures::FutureExt;
-use futures::channel::oneshot;
-use futures::future::{Shared, join_all};
+use futures::channel::oneshot::{self, Canceled, Receiver};
+use futures::future::{Either, Ready, Shared, WeakShared, join_all, ready};
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 
-use crate::{Anchor, Answer, Request, Rpc, RpcError, yield_to_due_work};
+use crate::rpc::arrivals::Arrivals;
+use crate::wire::request::Validity;
+use crate::{Answer, Request, Rpc, RpcError, yield_to_due_work};
 
 /// A batch is sent when no read has arrived for this long. A pause also lasts while the caller's task computes.
 const PAUSE: Duration = Duration::from_millis(1);
@@ -32,17 +34,7 @@ pub enum OtherUsers {
     Node,
 }
 
-/// How long a request's answer stays true.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Validity {
-    /// It names its block by hash, or asks for the chain's id.
-    Always,
-    /// A reorganisation can change it, so it is kept only until the head is read again.
-    AtThisHead,
-}
-
 type Asked = (Request, oneshot::Sender<Answer>);
-type Awaited = Shared<oneshot::Receiver<Answer>>;
 
 #[derive(Debug)]
 pub(crate) struct Sharing {
@@ -50,14 +42,21 @@ pub(crate) struct Sharing {
     others: OtherUsers,
     /// Limits the batches that are under way.
     batches: Semaphore,
-    waiting: Mutex<Vec<Asked>>,
+    waiting: Arrivals<Asked>,
     cache: Mutex<Cache>,
 }
 
 #[derive(Debug, Default)]
 struct Cache {
-    answers: HashMap<Request, (Validity, Awaited)>,
+    entries: HashMap<Request, Entry>,
     bytes: usize,
+}
+
+#[derive(Debug)]
+enum Entry {
+    /// Only the askers hold the receiver, so its sender notices when they have left.
+    Awaited(WeakShared<Receiver<Answer>>),
+    Answered(Answer),
 }
 
 impl Sharing {
@@ -66,51 +65,49 @@ impl Sharing {
             OtherUsers::None => connections,
             OtherUsers::Node => connections.div_ceil(4),
         });
-        Self { rpc, others, batches, waiting: Mutex::default(), cache: Mutex::default() }
+        Self { rpc, others, batches, waiting: Arrivals::default(), cache: Mutex::default() }
     }
 
     /// The answers, in order. If one of the requests is about the latest state, or has an effect, they are sent as they are.
     pub(super) async fn ask_all(&self, rpc: &Rpc, requests: Vec<Request>) -> Vec<Answer> {
-        let Some(validities) = requests.iter().map(validity).collect::<Option<Vec<_>>>() else {
-            if requests.iter().any(reads_head) {
-                self.cache.lock().answers.retain(|_, (validity, _)| *validity == Validity::Always);
+        if !requests.iter().all(is_shared) {
+            if requests.iter().any(|request| request.validity == Validity::Head) {
+                self.cache.lock().entries.retain(|request, _| request.validity == Validity::Always);
             }
             return rpc.send_all(&requests).await;
-        };
-        let awaited = requests.into_iter().zip(validities).map(|(request, validity)| self.ask(request, validity));
-        let awaited = Vec::from_iter(awaited);
-        if awaited.iter().any(|answer| answer.peek().is_none()) {
-            self.wait_for_others().await;
+        }
+        let answers = Vec::from_iter(requests.into_iter().map(|request| self.ask(request)));
+        if answers.iter().any(|answer| matches!(answer, Either::Right(_))) {
+            self.waiting.wait_for_pause(PAUSE, MAX_PAUSES).await;
             self.send_waiting();
         }
-        let answers = join_all(awaited).await.into_iter();
+        let answers = join_all(answers).await.into_iter();
         answers.map(|answer| answer.unwrap_or_else(|_| Err(rpc.shape("the read has ended")))).collect()
     }
 
-    fn ask(&self, request: Request, validity: Validity) -> Awaited {
+    /// The answer that is kept, or else the one that will come.
+    fn ask(&self, request: Request) -> Either<Ready<Result<Answer, Canceled>>, Shared<Receiver<Answer>>> {
         let mut cache = self.cache.lock();
-        if let Some((_, awaited)) = cache.answers.get(&request) {
-            return awaited.clone();
+        match cache.entries.get(&request) {
+            Some(Entry::Answered(answer)) => return Either::Left(ready(Ok(answer.clone()))),
+            Some(Entry::Awaited(awaited)) => {
+                if let Some(awaited) = awaited.upgrade() {
+                    return Either::Right(awaited);
+                }
+            }
+            None => {}
         }
         let (sender, receiver) = oneshot::channel();
         let awaited = receiver.shared();
-        cache.answers.insert(request.clone(), (validity, awaited.clone()));
-        self.waiting.lock().push((request, sender));
-        awaited
-    }
-
-    async fn wait_for_others(&self) {
-        for _ in 0..MAX_PAUSES {
-            let before = self.waiting.lock().len();
-            tokio::time::sleep(PAUSE).await;
-            if self.waiting.lock().len() <= before {
-                return;
-            }
+        if let Some(weak) = awaited.downgrade() {
+            cache.entries.insert(request.clone(), Entry::Awaited(weak));
         }
+        self.waiting.add((request, sender));
+        Either::Right(awaited)
     }
 
     fn send_waiting(&self) {
-        let waiting = std::mem::take(&mut *self.waiting.lock());
+        let waiting = std::mem::take(&mut *self.waiting.items());
         if !waiting.is_empty()
             && let Some(rpc) = self.rpc.upgrade()
         {
@@ -125,8 +122,12 @@ impl Sharing {
         if self.others == OtherUsers::Node {
             yield_to_due_work(rpc).await;
         }
-        let (requests, senders): (Vec<_>, Vec<_>) = batch.into_iter().unzip();
-        let answers = rpc.send_all(&requests).await;
+        let (requests, mut senders): (Vec<_>, Vec<_>) = batch.into_iter().unzip();
+        let answers = tokio::select! {
+            biased;
+            _ = join_all(senders.iter_mut().map(|sender| sender.cancellation())) => return,
+            answers = rpc.send_all(&requests) => answers,
+        };
         for ((request, sender), answer) in requests.iter().zip(senders).zip(answers) {
             self.cache.lock().settle(request, &answer);
             // Its callers may have given up.
@@ -142,10 +143,13 @@ impl Cache {
             Ok(result) if result.get() != "null" && !result.get().contains(r#""blockHash":null"#) => result.get().len(),
             Err(RpcError::Reverted(data)) => data.len(),
             _ => {
-                self.answers.remove(request);
+                self.entries.remove(request);
                 return;
             }
         };
+        // The entry is gone if the head was read meanwhile.
+        let Some(entry) = self.entries.get_mut(request) else { return };
+        *entry = Entry::Answered(answer.clone());
         self.bytes += request.params.len() + bytes;
         if self.bytes > MAX_BYTES {
             *self = Self::default();
@@ -168,25 +172,9 @@ fn in_batches(mut waiting: Vec<Asked>, size: usize) -> Vec<Vec<Asked>> {
     batches
 }
 
-/// `None` if the answer may change at any time, or the request must reach the node.
-fn validity(request: &Request) -> Option<Validity> {
-    match request.method {
-        _ if request.is_verbatim => None,
-        _ if request.anchor != Anchor::None || request.params.contains(r#""blockHash":"#) => Some(Validity::Always),
-        "eth_chainId" | "eth_getBlockByHash" | "eth_getTransactionByBlockHashAndIndex" => Some(Validity::Always),
-        "eth_getBlockByNumber" if !reads_head(request) => Some(Validity::AtThisHead),
-        "eth_getTransactionByHash" | "eth_getTransactionReceipt" => Some(Validity::AtThisHead),
-        _ => None,
-    }
-}
-
-/// Whether it asks for a block by a tag, such as `latest`.
-fn reads_head(request: &Request) -> bool {
-    match request.method {
-        "eth_blockNumber" => true,
-        "eth_getBlockByNumber" => !request.params.starts_with(r#"["0x"#),
-        _ => false,
-    }
+/// Whether one answer can serve several askers.
+fn is_shared(request: &Request) -> bool {
+    !request.is_verbatim && matches!(request.validity, Validity::Always | Validity::AtThisHead)
 }
 
 #[cfg(test)]

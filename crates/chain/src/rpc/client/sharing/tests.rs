@@ -84,3 +84,27 @@ async fn a_read_survives_the_caller_that_began_it() {
     rpc.balance(Address::ZERO, at(BLOCK)).await.unwrap();
     assert_eq!(node.batch_sizes(), [1]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_read_is_not_sent_once_its_askers_have_left() {
+    let (rpc, node) = client();
+    let batches = &rpc.sharing.as_ref().unwrap().batches;
+    let all_permits = batches.acquire_many(batches.available_permits() as u32).await.unwrap();
+    let read = || rpc.balance(Address::ZERO, at(BLOCK));
+    tokio::time::timeout(Duration::from_secs(1), read()).await.unwrap_err();
+    drop(all_permits);
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    assert!(node.batch_sizes().is_empty());
+
+    read().await.unwrap();
+    assert_eq!(node.batch_sizes(), [1]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_request_that_is_asked_anew_gets_no_kept_answer() {
+    let (rpc, node) = client();
+    let request = Request::balance(Address::ZERO, at(BLOCK));
+    rpc.ask(request.clone()).await.unwrap();
+    rpc.ask(request.anew()).await.unwrap();
+    assert_eq!(node.batch_sizes(), [1; 2]);
+}
