@@ -162,6 +162,14 @@ struct Targets {
     vaults: Vec<Address>,
 }
 
+/// What a check has read about a workflow.
+struct Checked {
+    report: Report,
+    /// Why the operator has not added to the report.
+    blindness: Option<String>,
+    follows: Option<Following>,
+}
+
 struct Watcher<'a> {
     options: &'a WatchOptions,
     names: LocalNames,
@@ -338,14 +346,13 @@ impl<'a> Watcher<'a> {
             |other: &Publication| named.iter().any(|(id, key)| *id <= other.id && *key == other.workflow.sessionKey);
         found.retain(|publication| wanted.is_empty() || is_version(publication));
         let status = inspect::all(network, account, found, summary::REPEATED, &self.names.known).await?;
-        let is_over = |status: &WorkflowStatus| matches!(status.state, State::Cancelled | State::Done);
         if !self.has_checked {
             let running = status.iter().filter(|status| !is_over(status)).count();
             println!("watching {} of account {account}", counted(running, "workflow"));
         }
         watched.extend(status.iter().map(|status| status.found.id));
         let mut messages = Vec::new();
-        for (mut report, blindness) in self.read_reports(network, status).await {
+        for Checked { mut report, blindness, follows } in self.check_each(network, status).await {
             let current = self.troubles(network, &mut report, blindness, open);
             let status = &report.status;
             let id = status.found.id;
@@ -369,7 +376,6 @@ impl<'a> Watcher<'a> {
             let causes = report.findings.iter().filter(|found| !found.is_loss()).map(Finding::diagnostic);
             messages.extend(notifications(changes, &Vec::from_iter(causes)));
             messages.extend(losses);
-            let follows = if is_over(status) { None } else { Following::of_workflow(network, &status.found).await };
             let Some(follows) = follows else { continue };
             let leave = format!("`{PROGRAM} cancel {id}{}`", network.flags);
             for (next, change) in follows.announced.iter().zip(follows.changes(&leave)) {
@@ -390,8 +396,8 @@ impl<'a> Watcher<'a> {
         Ok(messages)
     }
 
-    /// Each workflow's report, and why the operator has not added to it.
-    async fn read_reports(&mut self, network: &Network, all: Vec<WorkflowStatus>) -> Vec<(Report, Option<String>)> {
+    /// Reads about all workflows at the same time.
+    async fn check_each(&mut self, network: &Network, all: Vec<WorkflowStatus>) -> Vec<Checked> {
         let scope = &Scope {
             nodes: &self.options.rpc,
             patience: self.options.patience.unwrap_or_else(|| patience(network)),
@@ -406,16 +412,20 @@ impl<'a> Watcher<'a> {
                     Ok(operator) => (operator, None),
                     Err(text) => (operator::Report::default(), Some(text)),
                 };
-                (Box::pin(Report::read(scope, status, operator, &mut memory)).await, blindness, memory)
+                let found = (!is_over(&status)).then(|| status.found.clone());
+                let (report, follows) = futures::join!(
+                    Box::pin(Report::read(scope, status, operator, &mut memory)),
+                    OptionFuture::from(found.as_ref().map(|found| Following::of_workflow(network, found))),
+                );
+                (Checked { report, blindness, follows: follows.flatten() }, memory)
             });
         }
-        let mut reports = Vec::new();
-        for (report, blindness, memory) in stream::iter(reads).buffered(inspect::CONCURRENCY).collect::<Vec<_>>().await
-        {
-            self.memory.insert(report.status.found.id, memory);
-            reports.push((report, blindness));
+        let mut results = Vec::new();
+        for (checked, memory) in stream::iter(reads).buffered(inspect::CONCURRENCY).collect::<Vec<_>>().await {
+            self.memory.insert(checked.report.status.found.id, memory);
+            results.push(checked);
         }
-        reports
+        results
     }
 
     /// Finds a workflow's problems. If its report is incomplete, its open problems stay.
@@ -462,6 +472,10 @@ impl<'a> Watcher<'a> {
         }
         found
     }
+}
+
+fn is_over(status: &WorkflowStatus) -> bool {
+    matches!(status.state, State::Cancelled | State::Done)
 }
 
 /// The operator's runs of a workflow with feeds, or why they are unknown. Without its values, no dry run shows a missed run.

@@ -4,6 +4,7 @@
 //! together takes one round trip, and code that repeats a read takes none. A batch ends when its last asker has left.
 
 use std::collections::HashMap;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -15,10 +16,13 @@ use tokio::sync::Semaphore;
 
 use crate::rpc::arrivals::Arrivals;
 use crate::wire::request::Validity;
-use crate::{Answer, Request, Rpc, RpcError, yield_to_due_work};
+use crate::{Answer, Request, Rpc, RpcError, round_trip, yield_to_due_work};
 
 /// A batch is sent when no read has arrived for this long. A pause also lasts while the caller's task computes.
 const PAUSE: Duration = Duration::from_millis(1);
+/// At a distant endpoint, a pause is this fraction of a round trip. The answers of one phase arrive one batch after another, and
+/// the reads that follow from them should still meet.
+const PAUSES_PER_ROUND_TRIP: u32 = 16;
 /// Most pauses, so that a steady stream does not hold up the first read.
 const MAX_PAUSES: usize = 128;
 /// The cache is emptied when its requests and answers exceed this size.
@@ -42,6 +46,8 @@ pub(crate) struct Sharing {
     others: OtherUsers,
     /// Limits the batches that are under way.
     batches: Semaphore,
+    /// Whether a task waits for one of these permits.
+    awaits_turn: AtomicBool,
     waiting: Arrivals<Asked>,
     cache: Mutex<Cache>,
 }
@@ -65,7 +71,14 @@ impl Sharing {
             OtherUsers::None => connections,
             OtherUsers::Node => connections.div_ceil(4),
         });
-        Self { rpc, others, batches, waiting: Arrivals::default(), cache: Mutex::default() }
+        Self {
+            rpc,
+            others,
+            batches,
+            awaits_turn: AtomicBool::new(false),
+            waiting: Arrivals::default(),
+            cache: Mutex::default(),
+        }
     }
 
     /// The answers, in order. If one of the requests is about the latest state, or has an effect, they are sent as they are.
@@ -78,7 +91,8 @@ impl Sharing {
         }
         let answers = Vec::from_iter(requests.into_iter().map(|request| self.ask(request)));
         if answers.iter().any(|answer| matches!(answer, Either::Right(_))) {
-            self.waiting.wait_for_pause(PAUSE, MAX_PAUSES).await;
+            let pause = PAUSE.max(round_trip(rpc) / PAUSES_PER_ROUND_TRIP);
+            self.waiting.wait_for_pause(pause, MAX_PAUSES).await;
             self.send_waiting();
         }
         let answers = join_all(answers).await.into_iter();
@@ -106,22 +120,28 @@ impl Sharing {
         Either::Right(awaited)
     }
 
+    /// Starts a task for the next batch, unless one waits for its turn already.
     fn send_waiting(&self) {
-        let waiting = std::mem::take(&mut *self.waiting.items());
-        if !waiting.is_empty()
+        let is_empty = self.waiting.items().is_empty();
+        if !is_empty
             && let Some(rpc) = self.rpc.upgrade()
+            && !self.awaits_turn.swap(true, Ordering::SeqCst)
         {
             // Spawned, because this caller may give up while others still wait.
-            tokio::spawn(answer_all(rpc, waiting));
+            tokio::spawn(answer_next_batch(rpc));
         }
     }
 
+    /// Takes the oldest read, and those that fit its batch.
+    fn next_batch(&self, rpc: &Rpc) -> Vec<Asked> {
+        let mut waiting = self.waiting.items();
+        waiting.retain(|(_, sender)| !sender.is_canceled());
+        let has_searches = waiting.first().is_some_and(|(request, _)| is_search(request));
+        let size = if has_searches { SEARCHES_PER_BATCH } else { rpc.batch() };
+        waiting.extract_if(.., |(request, _)| is_search(request) == has_searches).take(size).collect()
+    }
+
     async fn answer_batch(&self, rpc: &Rpc, batch: Vec<Asked>) {
-        // The semaphore is never closed.
-        let _permit = self.batches.acquire().await;
-        if self.others == OtherUsers::Node {
-            yield_to_due_work(rpc).await;
-        }
         let (requests, mut senders): (Vec<_>, Vec<_>) = batch.into_iter().unzip();
         let answers = tokio::select! {
             biased;
@@ -157,19 +177,22 @@ impl Cache {
     }
 }
 
-async fn answer_all(rpc: Arc<Rpc>, waiting: Vec<Asked>) {
+/// A batch is formed only when its turn has come. Otherwise reads that arrive in many small groups would take a turn each.
+async fn answer_next_batch(rpc: Arc<Rpc>) {
     let Some(sharing) = &rpc.sharing else { return };
-    let (searches, reads) = waiting.into_iter().partition(|(request, _)| request.method == "eth_getLogs");
-    let batches = [in_batches(reads, rpc.batch()), in_batches(searches, SEARCHES_PER_BATCH)].into_iter().flatten();
-    join_all(batches.map(|batch| sharing.answer_batch(&rpc, batch))).await;
+    // The semaphore is never closed.
+    let _permit = sharing.batches.acquire().await;
+    if sharing.others == OtherUsers::Node {
+        yield_to_due_work(&rpc).await;
+    }
+    sharing.awaits_turn.store(false, Ordering::SeqCst);
+    let batch = sharing.next_batch(&rpc);
+    sharing.send_waiting();
+    sharing.answer_batch(&rpc, batch).await;
 }
 
-fn in_batches(mut waiting: Vec<Asked>, size: usize) -> Vec<Vec<Asked>> {
-    let mut batches = Vec::new();
-    while !waiting.is_empty() {
-        batches.push(waiting.drain(..size.min(waiting.len())).collect());
-    }
-    batches
+fn is_search(request: &Request) -> bool {
+    request.method == "eth_getLogs"
 }
 
 /// Whether one answer can serve several askers.

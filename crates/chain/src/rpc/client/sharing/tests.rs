@@ -108,3 +108,23 @@ async fn a_request_that_is_asked_anew_gets_no_kept_answer() {
     rpc.ask(request.anew()).await.unwrap();
     assert_eq!(node.batch_sizes(), [1; 2]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn reads_that_wait_for_a_connection_share_the_next_batches() {
+    let (rpc, node) = client();
+    let rpc = &rpc;
+    let batches = &rpc.sharing.as_ref().unwrap().batches;
+    let all_permits = batches.acquire_many(batches.available_permits() as u32).await.unwrap();
+    let reads = (0..150).map(|index: u8| async move {
+        tokio::time::sleep(Duration::from_secs(index.into())).await;
+        rpc.balance(Address::with_last_byte(index), at(BLOCK)).await.unwrap();
+    });
+    let release = async {
+        tokio::time::sleep(Duration::from_secs(200)).await;
+        drop(all_permits);
+    };
+    futures::join!(join_all(reads), release);
+    let mut sizes = node.batch_sizes();
+    sizes.sort_unstable();
+    assert_eq!(sizes, [50, 100]);
+}
