@@ -100,8 +100,9 @@ pub mod call_meter {
     );
 }
 
+#[cfg(not(target_family = "wasm"))]
 pub mod call_each {
-    alloy::sol!(CallEach, "../../abi/CallEach.json");
+    pub use crate::rpc::client::call_each::CallEach;
 }
 
 pub mod calls_in_order {

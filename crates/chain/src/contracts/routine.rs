@@ -8,22 +8,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::{Address, B256, Bytes, address};
+use alloy::primitives::{Address, B256};
 use alloy::sol_types::SolCall;
 use futures::future::join_all;
-use serde_json::value::to_raw_value;
-use serde_json::{Map, json};
 use tokio::sync::oneshot;
 
-use crate::contracts::bindings::call_each::CallEach;
-use crate::endpoint::Endpoint;
 use crate::wire::reading::{ContractCall, Reading};
-use crate::wire::request::decode;
-use crate::wire::state_calls::call_with_overrides;
 use crate::{Answer, Request, Rpc, RpcError};
 
-/// An unused address for `CallEach`.
-const CALLER: Address = address!("d177000000000000000000000000000000000006");
 /// How long a read waits for others. Far below a node's own latency.
 const PAUSE: Duration = Duration::from_millis(1);
 /// Most calls in one request, so that its gas suffices.
@@ -31,9 +23,7 @@ const MAX_CALLS: usize = 512;
 
 /// The answers to routine reads, in their order. Each equals that to [`Request::call`].
 pub async fn routine_reads(rpc: &Arc<Rpc>, calls: Vec<ContractCall>, block: B256) -> Vec<Answer> {
-    let combines_calls = rpc.mock_transport.as_ref().is_none_or(|transport| transport.combines_calls());
-    // An endpoint with false state may be the one that would answer.
-    if calls.is_empty() || !combines_calls || rpc.endpoints().iter().any(Endpoint::has_false_state) {
+    if calls.is_empty() || !rpc.combines_calls() {
         return separately(rpc, &calls, block).await;
     }
     let count = calls.len();
@@ -105,13 +95,7 @@ async fn answer_block(rpc: &Rpc, block: B256, mut readings: Vec<Reading>) {
 
 /// Sends the calls as one. An endpoint that answers, but does not run it, gets them separately.
 async fn together(rpc: &Rpc, calls: &[ContractCall], block: B256) -> Vec<Answer> {
-    let answers = rpc.ask_each(&[&request(calls, block)], false).await;
-    let answer = answers.and_then(|mut answers| answers.pop()).unwrap_or_else(|| Err(rpc.shape("no answer")));
-    let output = match decode::<Bytes>(rpc.chain(), answer) {
-        Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. })) => return vec![Err(error); calls.len()],
-        output => output.ok(),
-    };
-    match output.and_then(|output| split(&output)).filter(|answers| answers.len() == calls.len()) {
+    match rpc.call_together(calls, block).await {
         Some(answers) => answers,
         None => separately(rpc, calls, block).await,
     }
@@ -119,18 +103,4 @@ async fn together(rpc: &Rpc, calls: &[ContractCall], block: B256) -> Vec<Answer>
 
 async fn separately(rpc: &Rpc, calls: &[ContractCall], block: B256) -> Vec<Answer> {
     rpc.ask_all(calls.iter().map(|(to, data)| Request::call(*to, data, block)).collect()).await
-}
-
-fn request(calls: &[ContractCall], block: B256) -> Request {
-    let calls = calls.iter().map(|(target, data)| CallEach::Call { target: *target, data: data.clone() }).collect();
-    let overrides = Map::from_iter([(CALLER.to_string(), json!({ "code": CallEach::DEPLOYED_BYTECODE }))]);
-    call_with_overrides(CALLER, &CallEach::callEachCall { calls }.abi_encode(), overrides, block)
-}
-
-/// The answers in the output of `CallEach`.
-fn split(output: &[u8]) -> Option<Vec<Answer>> {
-    let answer = |CallEach::Returned { success, data }| {
-        Some(if success { Ok(to_raw_value(&data).ok()?) } else { Err(RpcError::Reverted(data)) })
-    };
-    CallEach::callEachCall::abi_decode_returns(output).ok()?.into_iter().map(answer).collect()
 }

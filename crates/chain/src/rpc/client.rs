@@ -6,6 +6,7 @@
 //! all of them again if one reports that. Requests about no particular block that were sent together are answered by
 //! one endpoint. A rate limit is waited for once no other endpoint is left.
 
+pub(crate) mod call_each;
 mod local_evm;
 mod pin_agreement;
 pub(crate) mod sharing;
@@ -15,7 +16,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{B256, Bytes};
+use alloy::primitives::{Address, B256, Bytes};
 use parking_lot::RwLock;
 use serde_json::value::RawValue;
 
@@ -217,6 +218,16 @@ impl Rpc {
             sharing: Some(Sharing::new(rpc.clone(), others, self.limits.concurrency)),
             ..*self
         })
+    }
+
+    /// From now on, a [sharing](Self::sharing) client sends the concurrent view calls of these contracts as one request, because
+    /// providers bill each request of a batch. Their results must not depend on the sender.
+    pub fn combine_calls_of(&self, contracts: Vec<Address>) {
+        if let Some(sharing) = &self.sharing
+            && self.combines_calls()
+        {
+            *sharing.combined.lock() = contracts;
+        }
     }
 
     /// The same client for answers that decide runs. Those about a block's state must prove that block, unless the

@@ -3,6 +3,7 @@
 use std::sync::{Arc, OnceLock};
 
 use alloy::eips::BlockNumHash;
+use alloy::primitives::Address;
 use alloy::rpc::types::Log;
 
 use crate::rpc::hosted::Host;
@@ -44,6 +45,9 @@ impl Rpc {
     pub fn limits(&self) -> &RpcLimits {
         &self.limits
     }
+
+    /// Does nothing, because this client does not collect concurrent reads.
+    pub fn combine_calls_of(&self, _contracts: Vec<Address>) {}
 
     /// Sends many requests; the answers are in the same order.
     pub async fn ask_all(&self, requests: Vec<Request>) -> Vec<Answer> {

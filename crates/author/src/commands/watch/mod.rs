@@ -9,7 +9,7 @@ mod once;
 mod troubles;
 mod updates;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::pin::pin;
 use std::time::Duration;
@@ -17,6 +17,7 @@ use std::time::Duration;
 use alloy::primitives::Address;
 use anyhow::{Context, bail};
 use clap::Args;
+use ditto_chain::ContractsConfig;
 use ditto_config::address::parse_address;
 use ditto_evaluator::Code;
 use ditto_host::terminal::{DIM, WARNING, with_causes};
@@ -176,6 +177,8 @@ struct Watcher<'a> {
     memory: BTreeMap<WorkflowId, Memory>,
     /// The codes of what was printed about each workflow's last check.
     printed: BTreeMap<WorkflowId, Vec<Code>>,
+    /// The versions that were cancelled at their last check. Nothing more is reported about them.
+    cancelled: BTreeSet<WorkflowId>,
     /// Whether any check has succeeded.
     has_checked: bool,
     /// Whether the last check found no problem.
@@ -194,6 +197,7 @@ impl<'a> Watcher<'a> {
             names,
             memory: BTreeMap::new(),
             printed: BTreeMap::new(),
+            cancelled: BTreeSet::new(),
             has_checked: false,
             is_well: true,
             updates: Vec::new(),
@@ -212,6 +216,9 @@ impl<'a> Watcher<'a> {
         let mut sources = Sources::find(&self.options.network, self.options.entry_point).await?;
         if let Some(network) = &mut sources.network {
             network.operator.clone_from(&self.options.operator);
+            let ContractsConfig { attestation_center, obls, hook, validator_module, registry, entry_point } =
+                network.contracts;
+            network.rpc.combine_calls_of(vec![attestation_center, obls, hook, validator_module, registry, entry_point]);
         }
         let targets = match self.targets.take() {
             Some(targets) => targets,
@@ -345,12 +352,14 @@ impl<'a> Watcher<'a> {
         let is_version =
             |other: &Publication| named.iter().any(|(id, key)| *id <= other.id && *key == other.workflow.sessionKey);
         found.retain(|publication| wanted.is_empty() || is_version(publication));
+        watched.extend(found.iter().map(|publication| publication.id));
+        // A reorganisation can undo a cancellation.
+        found.retain(|publication| !(publication.cancelled && self.cancelled.contains(&publication.id)));
         let status = inspect::all(network, account, found, summary::REPEATED, &self.names.known).await?;
         if !self.has_checked {
             let running = status.iter().filter(|status| !is_over(status)).count();
             println!("watching {} of account {account}", counted(running, "workflow"));
         }
-        watched.extend(status.iter().map(|status| status.found.id));
         let mut messages = Vec::new();
         for Checked { mut report, blindness, follows } in self.check_each(network, status).await {
             let current = self.troubles(network, &mut report, blindness, open);
@@ -376,6 +385,11 @@ impl<'a> Watcher<'a> {
             let causes = report.findings.iter().filter(|found| !found.is_loss()).map(Finding::diagnostic);
             messages.extend(notifications(changes, &Vec::from_iter(causes)));
             messages.extend(losses);
+            if status.state == State::Cancelled {
+                self.cancelled.insert(id);
+            } else {
+                self.cancelled.remove(&id);
+            }
             let Some(follows) = follows else { continue };
             let leave = format!("`{PROGRAM} cancel {id}{}`", network.flags);
             for (next, change) in follows.announced.iter().zip(follows.changes(&leave)) {

@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use alloy::primitives::{Address, B256};
 use futures::FutureExt;
 use futures::channel::oneshot::{self, Canceled, Receiver};
 use futures::future::{Either, Ready, Shared, WeakShared, join_all, ready};
@@ -15,6 +16,7 @@ use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 
 use crate::rpc::arrivals::Arrivals;
+use crate::wire::reading::plain_call;
 use crate::wire::request::Validity;
 use crate::{Answer, Request, Rpc, RpcError, round_trip, yield_to_due_work};
 
@@ -38,7 +40,21 @@ pub enum OtherUsers {
     Node,
 }
 
-type Asked = (Request, oneshot::Sender<Answer>);
+#[derive(Debug)]
+struct Asked {
+    request: Request,
+    kind: Kind,
+    sender: oneshot::Sender<Answer>,
+}
+
+/// A batch has reads of one kind.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Kind {
+    Search,
+    /// Calls at this block that are sent as one.
+    Combined(B256),
+    Other,
+}
 
 #[derive(Debug)]
 pub(crate) struct Sharing {
@@ -50,6 +66,8 @@ pub(crate) struct Sharing {
     awaits_turn: AtomicBool,
     waiting: Arrivals<Asked>,
     cache: Mutex<Cache>,
+    /// The contracts whose calls are combined.
+    pub(super) combined: Mutex<Vec<Address>>,
 }
 
 #[derive(Debug, Default)]
@@ -78,6 +96,7 @@ impl Sharing {
             awaits_turn: AtomicBool::new(false),
             waiting: Arrivals::default(),
             cache: Mutex::default(),
+            combined: Mutex::default(),
         }
     }
 
@@ -116,7 +135,8 @@ impl Sharing {
         if let Some(weak) = awaited.downgrade() {
             cache.entries.insert(request.clone(), Entry::Awaited(weak));
         }
-        self.waiting.add((request, sender));
+        let kind = self.kind(&request);
+        self.waiting.add(Asked { request, kind, sender });
         Either::Right(awaited)
     }
 
@@ -132,21 +152,49 @@ impl Sharing {
         }
     }
 
-    /// Takes the oldest read, and those that fit its batch.
-    fn next_batch(&self, rpc: &Rpc) -> Vec<Asked> {
-        let mut waiting = self.waiting.items();
-        waiting.retain(|(_, sender)| !sender.is_canceled());
-        let has_searches = waiting.first().is_some_and(|(request, _)| is_search(request));
-        let size = if has_searches { SEARCHES_PER_BATCH } else { rpc.batch() };
-        waiting.extract_if(.., |(request, _)| is_search(request) == has_searches).take(size).collect()
+    fn kind(&self, request: &Request) -> Kind {
+        if request.method == "eth_getLogs" {
+            return Kind::Search;
+        }
+        let combined = self.combined.lock();
+        if !combined.is_empty()
+            && let Some(((contract, _), block)) = plain_call(request)
+            && combined.contains(&contract)
+        {
+            return Kind::Combined(block);
+        }
+        Kind::Other
     }
 
-    async fn answer_batch(&self, rpc: &Rpc, batch: Vec<Asked>) {
-        let (requests, mut senders): (Vec<_>, Vec<_>) = batch.into_iter().unzip();
+    /// Takes the oldest read, and those that fit its batch.
+    fn next_batch(&self, rpc: &Rpc) -> Option<(Kind, Vec<Asked>)> {
+        let mut waiting = self.waiting.items();
+        waiting.retain(|asked| !asked.sender.is_canceled());
+        let kind = waiting.first()?.kind;
+        let size = if kind == Kind::Search { SEARCHES_PER_BATCH } else { rpc.batch() };
+        let batch = waiting.extract_if(.., |asked| asked.kind == kind).take(size).collect();
+        Some((kind, batch))
+    }
+
+    async fn send(&self, rpc: &Rpc, kind: Kind, requests: &[Request]) -> Vec<Answer> {
+        if let Kind::Combined(block) = kind {
+            let calls = Vec::from_iter(requests.iter().filter_map(plain_call).map(|(call, _)| call));
+            if let Some(answers) = rpc.call_together(&calls, block).await {
+                return answers;
+            }
+            // Each further attempt would cost a round trip.
+            self.combined.lock().clear();
+        }
+        rpc.send_all(requests).await
+    }
+
+    async fn answer_batch(&self, rpc: &Rpc, kind: Kind, batch: Vec<Asked>) {
+        let (requests, mut senders): (Vec<_>, Vec<_>) =
+            batch.into_iter().map(|asked| (asked.request, asked.sender)).unzip();
         let answers = tokio::select! {
             biased;
             _ = join_all(senders.iter_mut().map(|sender| sender.cancellation())) => return,
-            answers = rpc.send_all(&requests) => answers,
+            answers = self.send(rpc, kind, &requests) => answers,
         };
         for ((request, sender), answer) in requests.iter().zip(senders).zip(answers) {
             self.cache.lock().settle(request, &answer);
@@ -186,13 +234,9 @@ async fn answer_next_batch(rpc: Arc<Rpc>) {
         yield_to_due_work(&rpc).await;
     }
     sharing.awaits_turn.store(false, Ordering::SeqCst);
-    let batch = sharing.next_batch(&rpc);
+    let Some((kind, batch)) = sharing.next_batch(&rpc) else { return };
     sharing.send_waiting();
-    sharing.answer_batch(&rpc, batch).await;
-}
-
-fn is_search(request: &Request) -> bool {
-    request.method == "eth_getLogs"
+    sharing.answer_batch(&rpc, kind, batch).await;
 }
 
 /// Whether one answer can serve several askers.

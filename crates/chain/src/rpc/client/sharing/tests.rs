@@ -1,14 +1,18 @@
-use alloy::primitives::{Address, B256};
+use alloy::primitives::{Address, B256, Bytes};
+use alloy::sol_types::SolCall;
 use alloy::transports::http::reqwest::Url;
 use futures::future::BoxFuture;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::{ChainConfig, LATEST, MockTransport, at};
+use crate::rpc::client::call_each::CallEach;
+use crate::{Anchor, ChainConfig, EthCall, LATEST, MockTransport, at};
 
 const BLOCK: B256 = B256::repeat_byte(1);
 /// The node has no answer about this account.
 const FAILING: Address = Address::repeat_byte(0xff);
+/// The node runs combined calls of this contract, which returns its call data.
+const ECHO: Address = Address::repeat_byte(0xec);
 
 /// Records the methods of each batch, apart from the check of its chain.
 #[derive(Debug, Default)]
@@ -26,11 +30,25 @@ impl MockTransport for Node {
             account if *account == json!(FAILING) => {
                 json!({ "jsonrpc": "2.0", "id": request["id"], "error": { "code": -32_603, "message": "internal error" } })
             }
-            _ => json!({ "jsonrpc": "2.0", "id": request["id"], "result": "0x1" }),
+            call => json!({ "jsonrpc": "2.0", "id": request["id"], "result": echoed(call).unwrap_or(json!("0x1")) }),
         };
         let replies = Value::from_iter(requests.iter().map(reply));
         Box::pin(async move { Ok(replies.to_string().into_bytes()) })
     }
+
+    fn combines_calls(&self) -> bool {
+        true
+    }
+}
+
+/// The output of `CallEach`, if it calls only [`ECHO`].
+fn echoed(call: &Value) -> Option<Value> {
+    let data: Bytes = serde_json::from_value(call["data"].clone()).ok()?;
+    let echo =
+        |call: CallEach::Call| (call.target == ECHO).then_some(CallEach::Returned { success: true, data: call.data });
+    let calls = CallEach::callEachCall::abi_decode(&data).ok()?.calls;
+    let returned = calls.into_iter().map(echo).collect::<Option<Vec<_>>>()?;
+    Some(json!(Bytes::from(CallEach::callEachCall::abi_encode_returns(&returned))))
 }
 
 impl Node {
@@ -127,4 +145,30 @@ async fn reads_that_wait_for_a_connection_share_the_next_batches() {
     let mut sizes = node.batch_sizes();
     sizes.sort_unstable();
     assert_eq!(sizes, [50, 100]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_plain_calls_of_the_named_contracts_are_combined() {
+    let (rpc, node) = client();
+    rpc.combine_calls_of(vec![ECHO]);
+    let calls = (0..5).map(|byte| Request::call(ECHO, &[byte], BLOCK)).collect();
+    let outputs: Vec<Bytes> = rpc.ask_for_all(calls).await.unwrap();
+    assert_eq!(outputs, Vec::from_iter((0..5_u8).map(|byte| Bytes::from(vec![byte]))));
+    assert_eq!(node.batch_sizes(), [1]);
+
+    let with_sender = EthCall::new(ECHO, vec![0_u8]).sent_by(ECHO);
+    let with_sender = Request::execute(&with_sender, at(BLOCK)).anchored(Anchor::Hash(BLOCK));
+    rpc.ask_all(vec![with_sender, Request::call(Address::ZERO, &[], BLOCK)]).await;
+    assert_eq!(node.batch_sizes(), [1, 2]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_node_that_does_not_run_combined_calls_is_asked_for_that_only_once() {
+    let (rpc, node) = client();
+    rpc.combine_calls_of(vec![Address::ZERO]);
+    for bytes in [0..3_u8, 3..6] {
+        let calls = bytes.map(|byte| Request::call(Address::ZERO, &[byte], BLOCK)).collect();
+        assert!(rpc.ask_all(calls).await.iter().all(Result::is_ok));
+    }
+    assert_eq!(node.batch_sizes(), [1, 3, 3]);
 }
