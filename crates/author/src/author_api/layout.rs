@@ -104,7 +104,7 @@ pub(crate) fn badge(report: &Report) -> Html {
         (Health::Unknown, _) | (_, State::Paused) => "warn",
         (_, state) if lacks_funds && state.goes_on() => "warn",
         (Health::Working, _) => "good",
-        (Health::Untried | Health::Stopped, _) => "quiet",
+        (Health::Untried | Health::NotBegun | Health::Stopped, _) => "quiet",
     };
     html! { mark class=(class) { (report.label()) } }
 }

@@ -148,6 +148,7 @@ fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[Di
     let mut problems = Vec::new();
     let mut running = 0;
     let mut untried = 0;
+    let mut not_begun = 0;
     let mut all = 0;
     for account in accounts {
         for report in &account.reports {
@@ -155,6 +156,7 @@ fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[Di
             all += usize::from(!state.is_over());
             running += usize::from(report.health() == Health::Working);
             untried += usize::from(report.health() == Health::Untried);
+            not_begun += usize::from(report.health() == Health::NotBegun);
             let found = Vec::from_iter(report.findings.iter().filter(|found| needs_attention(found, state)));
             if !found.is_empty() && (!state.is_over() || report.has_recent_losses(due::now())) {
                 problems.push(html! { (name(report)) ": " (findings::render(found)) });
@@ -178,7 +180,7 @@ fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[Di
         problems.push(findings::render_checked(warnings));
     }
     html! {
-        h1 { (heading(all, running, untried)) }
+        h1 { (heading(all, running, untried, not_begun)) }
         p.quiet { (owner) }
         (layout::problems(problems))
         @for account in accounts { (render_account(account)) }
@@ -195,15 +197,16 @@ fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[Di
 }
 
 /// Only the `running` workflows are known to work. The `untried` ones depend on scripts, which the page does not run.
-fn heading(all: usize, running: usize, untried: usize) -> String {
+fn heading(all: usize, running: usize, untried: usize, not_begun: usize) -> String {
     if all == 0 {
         return "No workflow is running".to_owned();
     }
+    let later = if not_begun == 0 { String::new() } else { format!(", and {not_begun} will begin later") };
     if untried == 0 {
-        return format!("{running} of {all} workflows are running");
+        return format!("{running} of {all} workflows are running{later}");
     }
     format!(
-        "{running} of {all} workflows are known to be running. This page cannot check {}",
+        "{running} of {all} workflows are known to be running{later}. This page cannot check {}",
         counted(untried, "script")
     )
 }
@@ -293,7 +296,7 @@ mod tests {
 
     use super::*;
     use crate::chain::published::Registered;
-    use crate::fixtures::{report, twice};
+    use crate::fixtures::{NOW, report, twice};
     use crate::status::summary::Summary;
     use crate::status::{Facts, Finding};
 
@@ -302,7 +305,37 @@ mod tests {
         let standing = vec![Finding::ScriptNotRun { late_since: None }];
         let shown = badge(&report(twice(), Facts { standing, ..Facts::default() })).into_string();
         assert!(!shown.contains("good"), "{shown}");
-        assert_eq!(heading(6, 2, 3), "2 of 6 workflows are known to be running. This page cannot check 3 scripts");
+        assert_eq!(heading(6, 2, 3, 0), "2 of 6 workflows are known to be running. This page cannot check 3 scripts");
+    }
+
+    fn page_of(report: Report) -> String {
+        let account = Account {
+            address: Address::ZERO,
+            kind: String::new(),
+            reports: vec![report],
+            left_open: BTreeSet::new(),
+            has_sessions: true,
+            balances: Balances::default(),
+            purposes: BTreeMap::new(),
+        };
+        render(Address::ZERO, &[account], &[], &[]).into_string()
+    }
+
+    #[test]
+    fn a_workflow_with_an_unknown_history_is_not_shown_as_healthy() {
+        assert!(page_of(report(twice(), Facts::default())).contains("1 of 1 workflows are running"));
+        let mut unknown = report(twice(), Facts::default());
+        unknown.losses.is_incomplete = true;
+        let shown = page_of(unknown);
+        assert!(shown.contains("0 of 1 workflows") && shown.contains("active, health unknown"), "{shown}");
+    }
+
+    #[test]
+    fn a_workflow_that_begins_later_is_not_counted_as_running() {
+        let mut found = twice();
+        found.workflow.validAfter = alloy::primitives::Uint::from(NOW + 60);
+        let shown = page_of(report(found, Facts::default()));
+        assert!(shown.contains("0 of 1 workflows are running, and 1 will begin later"), "{shown}");
     }
 
     #[test]

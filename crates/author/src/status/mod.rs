@@ -155,6 +155,10 @@ impl Report {
             Health::Unknown
         } else if !self.status.state.goes_on() || !self.verdict.is_well() {
             Health::Stopped
+        } else if self.losses.is_incomplete {
+            Health::Unknown
+        } else if self.status.state == State::Waiting {
+            Health::NotBegun
         } else if self.has(Code::ScriptNotRun) {
             Health::Untried
         } else {

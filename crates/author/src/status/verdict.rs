@@ -70,7 +70,9 @@ pub(crate) enum Health {
     Working,
     /// The chain shows no problem, but the view has not run its script.
     Untried,
-    /// A check has failed, or was not possible.
+    /// No problem is known, but its validity begins later.
+    NotBegun,
+    /// A check has failed or was not possible, or a part of its history is unknown.
     Unknown,
     /// It has ended, or is paused or suspended.
     Stopped,

@@ -144,7 +144,7 @@ async fn session_warnings(network: &Network, Details { report, decoder, .. }: &D
 pub(super) fn health_style(health: Health) -> Style {
     match health {
         Health::Working => GOOD,
-        Health::Untried => DIM,
+        Health::Untried | Health::NotBegun => DIM,
         Health::Unknown | Health::Stopped => WARNING,
         Health::Failing => BAD,
     }

@@ -469,7 +469,7 @@ impl<'a> Watcher<'a> {
 
         let is_remark = |found: &&Finding| match found {
             Finding::Predicted(_) => !troubles::is_about_funds(found),
-            Finding::Unread(_) | Finding::Unsupported(_) => !state.is_over(),
+            Finding::Unread(_) | Finding::Unsupported(_) | Finding::UnknownLosses { .. } => !state.is_over(),
             _ => false,
         };
         let remarks = report.findings.iter().filter(is_remark);
