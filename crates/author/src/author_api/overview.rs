@@ -6,6 +6,7 @@ use alloy::primitives::{Address, B256};
 use ditto_chain::ChainConfig;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionKeysOfCall;
 use ditto_evaluator::{Code, Diagnostic};
+use ditto_host::terminal::with_causes;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::history::recent::Recent;
 use ditto_workflow::registry::REVERTS;
@@ -19,7 +20,7 @@ use crate::author_api::findings::{self, needs_attention};
 use crate::author_api::html::Text;
 use crate::author_api::layout::{self, badge, buttons, link, title};
 use crate::chain::account::NewAccount;
-use crate::chain::factory::announced_factory;
+use crate::chain::factory::{NoFactory, announced_factory};
 use crate::chain::network::Network;
 use crate::chain::residence::Residence;
 use crate::chain::session_id::SessionId;
@@ -66,9 +67,16 @@ pub(crate) async fn page(
         let opened = registry.insert(VaultRegistry::open(endpoints, *address).await?);
         all_vaults = owned::active(opened).await?.into_iter().map(|(vault, _)| vault).collect();
     }
-    let (mut found, is_complete) = directory.find_owned(network, owner, &all_vaults).await?;
-    let first = first_account(network, owner).await.filter(|account| !found.contains(account));
-    found.extend(first);
+    let (mut found, mut is_complete) = directory.find_owned(network, owner, &all_vaults).await?;
+    match first_account(network, owner).await {
+        Ok(Some(first)) if !found.contains(&first) => found.push(first),
+        Ok(_) => {}
+        Err(error) => {
+            // The error may contain the URL of the operator's endpoint, which is private.
+            tracing::debug!(error = with_causes(&error), "cannot find an owner's first account");
+            is_complete = false;
+        }
+    }
     let further = found.split_off(found.len().min(SHOWN));
     let accounts = try_join_all(found.iter().map(|address| read_account(network, *address, recent)));
     let (accounts, changes) = futures::join!(accounts, governance::read(network));
@@ -99,12 +107,14 @@ pub(crate) async fn page(
 }
 
 /// The address of an owner's first DittoAccount. The directory knows only accounts that have published a workflow.
-async fn first_account(network: &Network, owner: Address) -> Option<Address> {
-    // A network need not have a factory.
-    let factory = announced_factory(network).await.ok()?;
+async fn first_account(network: &Network, owner: Address) -> anyhow::Result<Option<Address>> {
+    let factory = match announced_factory(network).await {
+        Err(error) if error.is::<NoFactory>() => return Ok(None),
+        factory => factory?,
+    };
     let module = network.contracts.validator_module;
     let account = NewAccount { factory, owner, module, sessions: Vec::new(), salt: B256::ZERO };
-    account.address(&network.rpc, network.block.hash).await.ok()
+    account.address(&network.rpc, network.block.hash).await.map(Some)
 }
 
 async fn read_account(network: &Network, address: Address, recent: &Recent) -> anyhow::Result<Option<Account>> {
@@ -296,7 +306,7 @@ mod tests {
 
     use super::*;
     use crate::chain::published::Registered;
-    use crate::fixtures::{NOW, report, twice};
+    use crate::fixtures::{NOW, endpoint, network, report, twice};
     use crate::status::summary::Summary;
     use crate::status::{Facts, Finding};
 
@@ -306,6 +316,12 @@ mod tests {
         let shown = badge(&report(twice(), Facts { standing, ..Facts::default() })).into_string();
         assert!(!shown.contains("good"), "{shown}");
         assert_eq!(heading(6, 2, 3, 0), "2 of 6 workflows are known to be running. This page cannot check 3 scripts");
+    }
+
+    #[tokio::test]
+    async fn a_failed_read_does_not_pass_for_a_network_without_a_factory() {
+        let failing = endpoint(|_, _| Err(serde_json::json!({ "code": -32_603, "message": "internal error" })));
+        assert!(first_account(&network(failing), Address::ZERO).await.is_err());
     }
 
     fn page_of(report: Report) -> String {

@@ -1,24 +1,30 @@
 //! Finds the factory of new accounts.
 
 use alloy::primitives::{Address, B256};
-use anyhow::{Context, ensure};
+use anyhow::ensure;
 use ditto_announcement::Announcement;
 use ditto_chain::released;
 
 use crate::chain::network::Network;
 
-/// The network's account factory, if it has a release's code.
+/// Why a network has no factory that owners can trust.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum NoFactory {
+    #[error("the network announces no account factory: name one with `--factory ADDRESS`")]
+    NotAnnounced,
+    #[error(
+        "the announced account factory {0} does not have the code of any release, so its accounts may not be yours. Name one \
+         that you trust with `--factory ADDRESS`"
+    )]
+    NotReleased(Address),
+}
+
+/// The network's account factory, if it has a release's code. Any error but [`NoFactory`] is a failed read.
 pub(crate) async fn announced_factory(network: &Network) -> anyhow::Result<Address> {
     let Network { rpc, contracts, block, .. } = network;
     let announced = Announcement::at(rpc, contracts.attestation_center, block.hash).await?.addresses();
-    let factory = announced
-        .account_factory
-        .context("the network announces no account factory: name one with `--factory ADDRESS`")?;
-    ensure!(
-        is_released(network, factory).await?,
-        "the announced account factory {factory} does not have the code of any release, so its accounts may not be \
-                 yours. Name one that you trust with `--factory ADDRESS`"
-    );
+    let factory = announced.account_factory.ok_or(NoFactory::NotAnnounced)?;
+    ensure!(is_released(network, factory).await?, NoFactory::NotReleased(factory));
     Ok(factory)
 }
 

@@ -59,7 +59,7 @@ impl Steps<'_> {
             Depth::Lasting => single(None),
             Depth::Today => StepsCheck { spent: at_least.spent, ..single(at_least.today) },
             Depth::Simulated => {
-                self.simulate(permissions).await.map_err(|error| FailedRead::Code(rpc_cause(&error)))?
+                self.simulate(permissions).await.map_err(|error| FailedRead::Request(rpc_cause(&error)))?
             }
         })
     }

@@ -221,6 +221,7 @@ impl CheckedCalls {
     ) {
         let Case { manifest, policy, .. } = *case;
         let mut verdict = policy_check::policy(manifest, policy, calls, decoder);
+        let exceeds_gas = verdict.allowed && u128::from(demand.call_gas) > policy.maxCallGas;
         policy_check::caps(&mut verdict, policy, demand.call_gas, demand.fee_per_gas);
         let breaks_limits = !policy_check::limit_breaches(manifest, calls, decoder).is_empty();
         // Only a follower has limits on arguments and budgets, not its curator.
@@ -242,7 +243,8 @@ impl CheckedCalls {
             verdict.fix = verdict.fix.filter(|_| is_own && !never_fits);
             // Calls that exceed the policy's gas revert in the evaluator.
             let refusal = evaluated.and_then(Evaluated::refusal).map(Refusal::code);
-            let code = refusal.filter(|code| *code != Code::Reverts).unwrap_or(Code::Policy);
+            let of_breach = if exceeds_gas { Code::CallGas } else { Code::Policy };
+            let code = refusal.filter(|code| *code != Code::Reverts).unwrap_or(of_breach);
             let mut problem =
                 code.error(format!("the policy refuses a run's calls: {}", Untrusted(breach).multiline()));
             if is_own {
@@ -321,7 +323,29 @@ pub(crate) fn failed_check(error: impl std::fmt::Display) -> Diagnostic {
 
 #[cfg(test)]
 mod tests {
+    use alloy::primitives::Address;
+    use serde_json::Value;
+
     use super::*;
+    use crate::fixtures::{GOOD, endpoint, load, network};
+    use crate::model::publication;
+
+    #[test]
+    fn permitted_calls_above_the_gas_limit_have_their_own_code() {
+        let manifest = load(GOOD).unwrap();
+        let policy = publication::policy(&manifest).unwrap();
+        let network = network(endpoint(|_, _| Ok(Value::Null)));
+        let case = Case::new(&network, &manifest, &policy);
+        let code = |recipient: u8| {
+            let calls = [Call { to: Address::with_last_byte(recipient).into(), value: [0; 32], data: Vec::new() }];
+            let demand = Demand { calls: &calls, call_gas: manifest.policy.max_call_gas + 1, fee_per_gas: 0 };
+            let mut checked = CheckedCalls::default();
+            checked.add_policy(&case, &calls, demand, None, &Decoder::standard());
+            checked.problems[0].code
+        };
+        assert_eq!(code(1), Code::CallGas);
+        assert_eq!(code(7), Code::Policy, "more gas would not help a forbidden call");
+    }
 
     #[test]
     fn a_failed_check_is_refused_unless_it_is_accepted() {

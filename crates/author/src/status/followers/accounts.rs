@@ -20,8 +20,8 @@ use crate::model::decoder::Decoder;
 use crate::model::manifest::FollowedPolicy;
 use crate::model::outcome::Attempt;
 
-/// Refusals that no state of the chain changes.
-const LASTING: [Code; 2] = [Code::Policy, Code::OutOfLimits];
+/// Refusals by a policy or a session's limits, which do not end by themselves.
+const LASTING: [Code; 3] = [Code::Policy, Code::CallGas, Code::OutOfLimits];
 
 /// Fills in the follower as far as it gets. `Ok(false)` if the workflow has ended, or follows somebody else.
 pub(super) async fn try_update(
