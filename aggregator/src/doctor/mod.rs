@@ -36,9 +36,7 @@ pub async fn examine(config: Result<Loaded<AggregatorConfig>, ConfigError>) -> V
     let (heads, stalled) = chain::examine(&mut chain_findings, chains, rules.target_chain).await;
     let node_works = heads.contains_key(&rules.target_chain) && !stalled.contains(&rules.target_chain);
     listener.examine(&mut findings, "aggregator", p2p, node_works).await;
-    for finding in chain_findings.list() {
-        findings.take(finding);
-    }
+    findings.extend(chain_findings.list());
     clock::against_chains(&mut findings, rules.schedule(), &heads, &stalled);
     pace::examine(&mut findings, rules, chains, &heads).await;
     let Some(head) = heads.get(&rules.target_chain) else {

@@ -85,9 +85,7 @@ pub fn run_alone(
         let p2p = P2pConfig { listen: Vec::new(), bootstrap: Vec::new(), ..P2pConfig::default() };
         let node_works = !heads.is_empty() && stalled_chains.is_empty();
         ports::examine(&mut findings, "executor", listen_address, &p2p, running, node_works).await;
-        for finding in chain_findings.list() {
-            findings.take(finding);
-        }
+        findings.extend(chain_findings.list());
         let signer = key.ok().map(|key| key.address());
         let head = heads.get(&target.chain);
         vaults::examine(&mut findings, target, &settings.executor, signer, head, executor_status.as_ref()).await;
@@ -126,9 +124,7 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>, requires_votes:
         let fix = "Name the aggregator's address in `p2p.bootstrap`: without it this operator finds only the peers that it has saved.";
         findings.warn("ports", "p2p.bootstrap", "no bootstrap node is configured", fix);
     }
-    for finding in chain_findings.list() {
-        findings.take(finding);
-    }
+    findings.extend(chain_findings.list());
     let head = heads.get(&config.network.target_chain);
     let ((registry, ()), (times, ()), (rules, ()), (membership, wrong_signer), (stake, ())) = tokio::join!(
         findings.separately(async |findings| {

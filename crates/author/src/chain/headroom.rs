@@ -138,7 +138,8 @@ impl Headroom {
         self.funds_warning().into_iter().chain(self.transaction_cap()).collect()
     }
 
-    fn funds_warning(&self) -> Option<Diagnostic> {
+    /// Warns if rising fees may soon exceed the funds.
+    pub(crate) fn funds_warning(&self) -> Option<Diagnostic> {
         // Every view has its own report of a payer without funds.
         if self.funds.is_zero() {
             return None;

@@ -15,7 +15,6 @@ use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::Workflow;
 
 use crate::chain::history::Chains;
-use crate::chain::items::Ledger;
 use crate::chain::network::Network;
 use crate::chain::permissions::Permissions;
 use crate::chain::published::Registered;
@@ -65,9 +64,9 @@ pub(super) async fn report(network: &Network, id: WorkflowId, workflow: &Workflo
     );
 }
 
-/// The results of a workflow's last operations, and the items of its last `runs` runs.
-pub(crate) async fn past(network: &Network, found: &Registered, runs: usize) {
+/// The results of a workflow's last operations.
+pub(crate) async fn past(network: &Network, found: &Registered) {
     if let Ok(Some(chains)) = Chains::open(network, found).await {
-        let _answers = futures::join!(chains.past(), Box::pin(Ledger::read(network, found, runs)));
+        let _answers = chains.past().await;
     }
 }

@@ -74,7 +74,7 @@ async fn entry(network: &Network, decoder: &Decoder, mut report: Report) -> anyh
         "description": summary.sentence,
         "payments": payments(if summary.is_certain { &summary.calls } else { &[] }, &summary.decoder.units),
         "next": next(network, status, renewal),
-        "assessment": report.verdict.clone().for_dapp(),
+        "assessment": report.verdict.for_dapp(),
         "history": history,
         "runsLeft": report.runs_left().map(|runs| runs.saturating_to::<u32>()),
         "failing": report.is_failing(),

@@ -14,6 +14,7 @@ use crate::dry_run::attempt;
 use crate::dry_run::script_run::{ScriptResult, ScriptRun};
 use crate::model::decoder::Decoder;
 use crate::model::outcome::Attempt;
+use crate::status::losses::LatestRuns;
 use crate::status::summary::REPEATED;
 use crate::status::{Finding, Memory, Report, Scope, Verdict, followers};
 
@@ -49,14 +50,16 @@ impl Details {
         if let Some(text) = code.as_ref().ok().and_then(|code| std::str::from_utf8(code).ok()) {
             decoder.learn_code(text);
         }
-        let (status, mut follows, ()) = futures::join!(
+        let (status, latest, mut follows, ()) = futures::join!(
             inspect::at(network, found.clone(), last.max(REPEATED), &decoder),
+            Box::pin(LatestRuns::read(network, &found, scope.searched_runs)),
             Following::of_workflow(network, &found),
-            prefetch::past(network, &found, scope.searched_runs),
+            prefetch::past(network, &found),
         );
         let status = status?;
         let scope = Scope { decoder: &decoder, is_detailed: true, ..*scope };
-        let mut report = Box::pin(Report::read(&scope, status, operator, &mut Memory::default())).await;
+        let mut report = Box::pin(Report::assess(&scope, status, operator, &mut Memory::default())).await;
+        Box::pin(report.add_losses(&scope, latest)).await;
 
         let mut tried = report.facts.attempted().cloned().map(Ok);
         if script.is_some() && !report.status.state.is_over() {
@@ -78,6 +81,8 @@ impl Details {
                 Err(format!("{error:#}"))
             }
         });
+        // The dry run may have measured the gas only now.
+        report.add_transaction_cap(&scope);
         report.findings.extend(check_outside_data(network, &report.status).await.into_iter().map(Finding::Checked));
         report.findings.extend(congestion.map(Finding::Congestion));
         // Health needs the latest executions, also if none is shown.

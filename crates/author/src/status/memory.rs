@@ -69,11 +69,11 @@ impl Memory {
     }
 
     /// The present situation, if losses must be searched. Those of a cancelled version are reported for its successor.
-    pub(super) fn next_search(&self, report: &Report, now: u64, is_detailed: bool) -> Option<SearchKey> {
+    pub(super) fn next_search(&self, report: &Report, now: u64) -> Option<SearchKey> {
         let state = report.status.state;
         let period = (!state.is_over()).then_some(now / LOSSES_SECONDS);
         let key = SearchKey { period, state, is_well: report.verdict.is_well() };
-        ((is_detailed || state != State::Cancelled) && self.searched.as_ref() != Some(&key)).then_some(key)
+        (state != State::Cancelled && self.searched.as_ref() != Some(&key)).then_some(key)
     }
 
     /// Saves the next search, unless this one was incomplete, or a run gives up its items before then.

@@ -47,7 +47,7 @@ use crate::chain::{cost, operator};
 use crate::dry_run::script_run::{RunScript, Scripts};
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
-use crate::status::losses::{Losses, Search};
+use crate::status::losses::{LatestRuns, Losses, Search};
 use crate::status::overdue::Overdue;
 use crate::status::summary::Summary;
 
@@ -95,36 +95,57 @@ pub(crate) struct Report {
 impl Report {
     pub(crate) async fn read(
         scope: &Scope<'_>,
+        status: WorkflowStatus,
+        operator: operator::Report,
+        memory: &mut Memory,
+    ) -> Self {
+        let network = scope.network;
+        let _cache = Cache::open(network);
+        let mut report = Box::pin(Self::assess(scope, status, operator, memory)).await;
+        if let Some(key) = memory.next_search(&report, network.block.timestamp) {
+            let latest = Box::pin(LatestRuns::read(network, &report.status.found, scope.searched_runs)).await;
+            Box::pin(report.add_losses(scope, latest)).await;
+            memory.record_search(key, &report.losses, network.block.timestamp);
+        }
+        report.add_transaction_cap(scope);
+        report
+    }
+
+    /// The verdict, and the findings behind it.
+    async fn assess(
+        scope: &Scope<'_>,
         mut status: WorkflowStatus,
         mut operator: operator::Report,
         memory: &mut Memory,
     ) -> Self {
         let Scope { network, decoder, .. } = *scope;
-        let _cache = Cache::open(network);
         status.confirm_transfers(network).await;
         if scope.is_detailed || !operator.problems().is_empty() {
             operator.explain(network, status.found.id, SessionId::from(&status.found.workflow), decoder).await;
         }
         let facts = load::load(scope, &status, &operator, memory).await;
-        let mut report = Self { operator, ..Self::decide(status, facts) };
-        if let Some(key) = memory.next_search(&report, network.block.timestamp, scope.is_detailed) {
-            let search = Search {
-                runs: scope.searched_runs,
-                nodes: scope.nodes,
-                scripts: scope.script.map(|run| Scripts { run, nodes: scope.nodes }),
-                names_items: scope.is_detailed,
-                is_overdue: report.overdue().is_some(),
-            };
-            report.losses = Box::pin(Losses::read(network, &report.status, decoder, search)).await;
-            report.findings.extend(report.losses.findings(report.status.found.id));
-            memory.record_search(key, &report.losses, network.block.timestamp);
-        }
-        if !scope.is_detailed
-            && let Some(headroom) = report.headroom(network).filter(Headroom::is_above_transaction_cap)
+        Self { operator, ..Self::decide(status, facts) }
+    }
+
+    async fn add_losses(&mut self, scope: &Scope<'_>, latest: anyhow::Result<Option<LatestRuns<'_>>>) {
+        let search = Search {
+            runs: scope.searched_runs,
+            nodes: scope.nodes,
+            scripts: scope.script.map(|run| Scripts { run, nodes: scope.nodes }),
+            names_items: scope.is_detailed,
+            is_overdue: self.overdue().is_some(),
+        };
+        self.losses = Box::pin(Losses::read(scope.network, &self.status, scope.decoder, search, latest)).await;
+        self.findings.extend(self.losses.findings(self.status.found.id));
+    }
+
+    /// Warns if default nodes refuse its transaction. Only a detailed view warns before the fee is that high.
+    fn add_transaction_cap(&mut self, scope: &Scope<'_>) {
+        if let Some(headroom) = self.headroom(scope.network)
+            && (scope.is_detailed || headroom.is_above_transaction_cap())
         {
-            report.findings.extend(headroom.transaction_cap().map(Finding::Checked));
+            self.findings.extend(headroom.transaction_cap().map(Finding::Checked));
         }
-        report
     }
 
     pub(crate) fn decide(status: WorkflowStatus, facts: Facts) -> Self {

@@ -1,13 +1,15 @@
 //! The four results of an assessment.
 
+use ditto_evaluator::Diagnostic;
 use serde::Serialize;
 
 use super::failed_read::FailedRead;
 use super::finding::Finding;
 
+/// Only a verdict whose reason is still a [`Finding`] can be examined.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
-pub(crate) enum Verdict {
+pub(crate) enum Verdict<Reason = Finding> {
     /// No run is owed, and nothing is known to prevent the next one.
     #[default]
     Waiting,
@@ -18,10 +20,10 @@ pub(crate) enum Verdict {
     },
     /// Operators do not execute it, or would not execute its next run.
     Refused {
-        reason: Finding,
+        reason: Reason,
     },
     Unknown {
-        reason: Finding,
+        reason: Reason,
     },
 }
 
@@ -55,12 +57,14 @@ impl Verdict {
         matches!(self, Self::Unknown { .. }) && !self.is_well()
     }
 
-    /// Replaces the reason's remedy by the one for a view without commands.
-    pub(crate) fn for_dapp(mut self) -> Self {
-        if let Self::Refused { reason } | Self::Unknown { reason } = &mut self {
-            *reason = Finding::Checked(reason.diagnostic().for_dapp());
+    /// As a view without commands shows it.
+    pub(crate) fn for_dapp(&self) -> Verdict<Diagnostic> {
+        match *self {
+            Self::Waiting => Verdict::Waiting,
+            Self::Owed { since, overdue } => Verdict::Owed { since, overdue },
+            Self::Refused { ref reason } => Verdict::Refused { reason: reason.diagnostic().for_dapp() },
+            Self::Unknown { ref reason } => Verdict::Unknown { reason: reason.diagnostic().for_dapp() },
         }
-        self
     }
 }
 
@@ -83,6 +87,15 @@ pub(crate) enum Health {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_dapp_gets_the_same_verdict_without_commands() {
+        let paused: Verdict = Verdict::Refused { reason: Finding::Paused { workflow: 1, until: None } };
+        assert!(serde_json::to_string(&paused).unwrap().contains("workflow resume"));
+        let shown = serde_json::to_string(&paused.for_dapp()).unwrap();
+        assert!(shown.contains(r#""state":"refused""#) && shown.contains("it is paused"), "{shown}");
+        assert!(!shown.contains("workflow resume"), "{shown}");
+    }
 
     #[test]
     fn only_a_missing_endpoint_is_unknown_without_failing_a_command() {

@@ -59,9 +59,7 @@ pub async fn examine(findings: &mut Findings, chains: &Chains, target: u64) -> (
             stalled.insert(*id);
         }
         for node in nodes {
-            for finding in node.findings.list() {
-                findings.take(finding);
-            }
+            findings.extend(node.findings.list());
             if let (Some(head), Some(newest)) = (node.head, newest)
                 && head.number + MAX_LAG_BLOCKS < newest.number
             {

@@ -51,6 +51,7 @@ impl Findings {
         (findings.list, result)
     }
 
+    /// Adds findings that were collected separately.
     pub fn extend(&mut self, findings: Vec<Finding>) {
         self.list.extend(findings);
     }
@@ -92,11 +93,6 @@ impl Findings {
     /// Adds a check that was skipped.
     pub fn skip(&mut self, section: &'static str, what: impl Into<String>, detail: impl Into<String>) {
         self.add(section, what.into(), Status::Skip, detail.into(), None);
-    }
-
-    /// Adds an existing finding.
-    pub fn take(&mut self, finding: Finding) {
-        self.list.push(finding);
     }
 
     fn add(&mut self, section: &'static str, what: String, status: Status, detail: String, fix: Option<String>) {

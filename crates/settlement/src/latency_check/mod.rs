@@ -34,9 +34,7 @@ pub async fn examine(
         subscription::examine(findings, network.target_chain, chain),
         builders::examine(&mut builder_findings, &rpc, network, chain, submission, head),
     );
-    for finding in builder_findings.list() {
-        findings.take(finding);
-    }
+    findings.extend(builder_findings.list());
     let lag = network.pin_times(network.target_chain, chain.pin_lag_seconds).announced_lag(u64::MAX);
     match measured {
         Ok(measured) => {

@@ -17,7 +17,6 @@ use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
 use crate::chain::executions::{Ended, Execution};
 use crate::chain::feed_status::FeedState;
-use crate::chain::headroom::Headroom;
 use crate::chain::local_names::LocalNames;
 use crate::chain::locate::NetworkFlags;
 use crate::chain::network::Network;
@@ -136,7 +135,7 @@ async fn session_warnings(network: &Network, Details { report, decoder, .. }: &D
         let message = "its session has no limits on the chain, so only the operators check its policy";
         warnings.push(Code::SessionLimits.warning(message));
     }
-    warnings.extend(report.headroom(network).iter().flat_map(Headroom::warnings));
+    warnings.extend(report.headroom(network).and_then(|headroom| headroom.funds_warning()));
     warnings
 }
 

@@ -26,6 +26,7 @@ use futures::future::{Either, OptionFuture, join_all, pending, select};
 use futures::{StreamExt, stream};
 
 use self::delivery::{Notification, deliver, notifications, read, with_codes, write};
+use self::troubles::Troubles;
 use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
 use crate::chain::following::Following;
@@ -361,8 +362,8 @@ impl<'a> Watcher<'a> {
             println!("watching {} of account {account}", counted(running, "workflow"));
         }
         let mut messages = Vec::new();
-        for Checked { mut report, blindness, follows } in self.check_each(network, status).await {
-            let current = self.troubles(network, &mut report, blindness, open);
+        for Checked { report, blindness, follows } in self.check_each(network, status).await {
+            let Troubles { found: current, warnings } = self.troubles(network, &report, blindness, open);
             let status = &report.status;
             let id = status.found.id;
             let name = self.names.name(&status.found).map_or_else(String::new, |name| format!(" ({name})"));
@@ -383,7 +384,7 @@ impl<'a> Watcher<'a> {
             };
             let changes = open.update(Some(id), (&subject, recovery), current);
             let causes = report.findings.iter().filter(|found| !found.is_loss()).map(Finding::diagnostic);
-            messages.extend(notifications(changes, &Vec::from_iter(causes)));
+            messages.extend(notifications(changes, &Vec::from_iter(causes.chain(warnings))));
             messages.extend(losses);
             if status.state == State::Cancelled {
                 self.cancelled.insert(id);
@@ -443,16 +444,10 @@ impl<'a> Watcher<'a> {
     }
 
     /// Finds a workflow's problems. If its report is incomplete, its open problems stay.
-    fn troubles(
-        &mut self,
-        network: &Network,
-        report: &mut Report,
-        blindness: Option<String>,
-        open: &mut Open,
-    ) -> Vec<(Kind, String)> {
+    fn troubles(&mut self, network: &Network, report: &Report, blindness: Option<String>, open: &mut Open) -> Troubles {
         let id = report.status.found.id;
         let state = report.status.state;
-        let mut found = troubles::find(network, report, self.options.low);
+        let Troubles { mut found, warnings } = troubles::find(network, report, self.options.low);
         let lacks_report = network.operator.is_some() && blindness.is_some();
         found.extend(blindness.map(|text| (Kind::Blind, text)));
         let failed_read = if state.is_over() { None } else { report.failed_read.as_ref() };
@@ -484,7 +479,7 @@ impl<'a> Watcher<'a> {
         {
             eprintln!("{DIM}workflow {id}: {}{DIM:#}", headroom.in_words());
         }
-        found
+        Troubles { found, warnings }
     }
 }
 

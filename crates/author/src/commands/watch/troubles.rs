@@ -1,25 +1,32 @@
 //! Converts a report into the problems that `watch` announces.
 
 use alloy::primitives::U256;
-use ditto_evaluator::Code;
+use ditto_evaluator::{Code, Diagnostic};
 
 use crate::chain::executions::Ended;
 use crate::chain::grant::GrantState;
-use crate::chain::headroom::Headroom;
 use crate::chain::network::Network;
 use crate::model::state::State;
 use crate::model::trouble::Kind;
 use crate::model::units::date;
 use crate::status::{Finding, Report, Verdict};
 
-/// A workflow's current problems, each with its text. It warns when the funds pay for fewer than `low` runs, and adds that to the
-/// findings.
-pub(super) fn find(network: &Network, report: &mut Report, low: u64) -> Vec<(Kind, String)> {
+/// A workflow's current problems.
+#[derive(Default)]
+pub(super) struct Troubles {
+    /// Each with its text.
+    pub found: Vec<(Kind, String)>,
+    /// The warnings about funds that only a watcher gives. Its messages have their codes too.
+    pub warnings: Vec<Diagnostic>,
+}
+
+/// It warns when the funds pay for fewer than `low` runs.
+pub(super) fn find(network: &Network, report: &Report, low: u64) -> Troubles {
     let state = report.status.state;
-    let mut found = Vec::new();
     if matches!(state, State::Cancelled | State::Done) {
-        return found;
+        return Troubles::default();
     }
+    let mut found = Vec::new();
     if let Some(last) = report.status.executions.first().filter(|last| last.ended == Ended::Reverted) {
         let reason = last.reason.as_deref().unwrap_or("without saying why");
         let suffix = last.transaction.map_or_else(String::new, |hash| format!(" ({hash})"));
@@ -30,33 +37,32 @@ pub(super) fn find(network: &Network, report: &mut Report, low: u64) -> Vec<(Kin
     }
     // A paused or ended workflow is not expected to run.
     let should_run = matches!(state, State::Active | State::Resting);
-    let headroom = report.headroom(network).filter(|_| state == State::Active);
-    found.extend(missed(report, headroom).filter(|_| should_run).map(|text| (Kind::Missed, text)));
+    found.extend(missed(report).filter(|_| should_run).map(|text| (Kind::Missed, text)));
     // `--low 0` asks for no advance warning.
-    let headroom = headroom.filter(|_| low > 0);
+    let headroom = report.headroom(network).filter(|_| state == State::Active && low > 0);
     let near = headroom.and_then(|headroom| headroom.nearly_reached());
     let for_gas = headroom.map_or_default(|headroom| format!(". For gas, {}", headroom.in_words()));
-    match low_funds(network, report, low) {
+    let few_runs = few_runs_left(network, report, low);
+    match few_runs.as_ref().map(ToString::to_string).or_else(|| lacks_funds(report)) {
         Some(text) => found.push((Kind::Low, text + &for_gas)),
         // A workflow that cannot run now has a more urgent report.
         None if report.is_failing() => {}
         None => found.extend(near.iter().map(|near| (Kind::Low, format!("stops if fees rise: {near}")))),
     }
-    report.findings.extend(near.map(Finding::Checked));
     // Many scripts fail between their due times, so that is reported only with an overdue run.
     let is_stopped = matches!(&report.verdict, Verdict::Refused { reason } if !matches!(reason, Finding::Predicted(_)));
     if found.is_empty() && should_run && is_stopped {
         let hindrances = Vec::from_iter(report.hindrances().map(ToString::to_string));
         found.push((Kind::Missed, format!("cannot run: {}", hindrances.join("; "))));
     }
-    found
+    Troubles { found, warnings: few_runs.into_iter().chain(near).collect() }
 }
 
 pub(super) fn is_about_funds(problem: &Finding) -> bool {
     matches!(problem.code(), Code::LacksFunds | Code::NoGasFunds)
 }
 
-fn missed(report: &Report, headroom: Option<Headroom>) -> Option<String> {
+fn missed(report: &Report) -> Option<String> {
     let needs_owner =
         |found: &&Finding| matches!(found.code(), Code::WalletDetached | Code::GrantUnusable | Code::Suspended);
     let text = match (report.findings.iter().find(needs_owner), report.overdue()) {
@@ -68,25 +74,46 @@ fn missed(report: &Report, headroom: Option<Headroom>) -> Option<String> {
     let exhausted = report.status.grant.as_ref().filter(|grant| grant.state == GrantState::Exhausted);
     let grant = exhausted.map_or_default(|grant| format!(". Its grant: {}", grant.in_words));
     // The nodes' cap on a transaction's fee is no trouble by itself, because the submitter's node may allow more.
-    let capped = headroom.filter(Headroom::is_above_transaction_cap).and_then(|headroom| headroom.transaction_cap());
+    let is_active = report.status.state == State::Active;
+    let capped = report.findings.iter().find(|found| is_active && found.code() == Code::TransactionFeeCap);
     let cause = capped.map_or_default(|capped| format!(". The probable cause: {capped}"));
     Some(format!("{text}{grant}{cause}"))
 }
 
-fn low_funds(network: &Network, report: &mut Report, low: u64) -> Option<String> {
+fn few_runs_left(network: &Network, report: &Report, low: u64) -> Option<Diagnostic> {
     let status = &report.status;
-    let is_low = |left: &U256| *left < U256::from(low) && !status.ends_within(network, left.saturating_to());
-    if !status.state.is_over()
-        && let Some(left) = report.runs_left().filter(is_low)
-    {
-        let payer =
-            status.found.paymaster.map_or("its account".to_owned(), |payer| format!("paymaster {}", payer.address));
-        let message = format!("runs out of gas money: {payer} can pay for about {left} more runs");
-        report.findings.push(Finding::Checked(Code::NoGasFunds.warning(&message)));
-        return Some(message);
+    if status.state.is_over() {
+        return None;
     }
+    let is_low = |left: &U256| *left < U256::from(low) && !status.ends_within(network, left.saturating_to());
+    let left = report.runs_left().filter(is_low)?;
+    let payer = status.found.paymaster.map_or("its account".to_owned(), |payer| format!("paymaster {}", payer.address));
+    Some(Code::NoGasFunds.warning(format!("runs out of gas money: {payer} can pay for about {left} more runs")))
+}
+
+fn lacks_funds(report: &Report) -> Option<String> {
     let predicted =
         report.findings.iter().find(|found| matches!(found, Finding::Predicted(_)) && is_about_funds(found));
     let shortfall = report.facts.summary.as_ref()?.shortfall.clone().or(predicted.map(ToString::to_string))?;
     Some(format!("lacks funds: {shortfall}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::Value;
+
+    use super::*;
+    use crate::fixtures::{endpoint, network, report, twice};
+    use crate::status::Facts;
+
+    #[test]
+    fn low_funds_are_a_trouble_with_a_code_of_its_own() {
+        let network = network(endpoint(|_, _| Ok(Value::Null)));
+        let mut report = report(twice(), Facts::default());
+        report.status.run_wei = U256::ONE;
+        let Troubles { found, warnings } = find(&network, &report, 20);
+        assert!(matches!(found[..], [(Kind::Low, _)]), "{found:?}");
+        assert_eq!(Vec::from_iter(warnings.iter().map(|warning| warning.code)), [Code::NoGasFunds]);
+        assert!(find(&network, &report, 0).found.is_empty());
+    }
 }

@@ -9,6 +9,7 @@ mod search;
 
 pub(crate) use self::loss::{Loss, Lost};
 pub(crate) use self::report::{Losses, RunSummary, retry_advice};
+pub(crate) use self::search::LatestRuns;
 use crate::chain::nodes::RpcFlag;
 use crate::dry_run::script_run::Scripts;
 

@@ -9,12 +9,27 @@ use crate::chain::history::Chains;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::items::{Ledger, Outcome, Run, Stage, receipts};
 use crate::chain::network::Network;
-use crate::chain::published;
+use crate::chain::published::{self, Registered};
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::units::timestamp;
 use crate::status::open_items::{self, Missed};
 use crate::status::overdue::patience;
+
+/// The runs in which losses are searched. They do not depend on the assessment, so a view can read both at the same time.
+pub(crate) struct LatestRuns<'a> {
+    chains: Chains<'a>,
+    ledger: Ledger,
+}
+
+impl<'a> LatestRuns<'a> {
+    /// Reads this many runs. `None` unless the network's slots are known, and the workflow is serial.
+    pub(crate) async fn read(network: &'a Network, found: &Registered, runs: usize) -> anyhow::Result<Option<Self>> {
+        let Some(chains) = Chains::open(network, found).await? else { return Ok(None) };
+        let ledger = Box::pin(Ledger::read(network, found, runs)).await?;
+        Ok(Some(Self { chains, ledger }))
+    }
+}
 
 impl Losses {
     pub(crate) async fn read(
@@ -22,9 +37,14 @@ impl Losses {
         status: &WorkflowStatus,
         decoder: &Decoder,
         search: Search<'_>,
+        latest: anyhow::Result<Option<LatestRuns<'_>>>,
     ) -> Self {
         let mut losses = Self::default();
-        losses.failure = Box::pin(losses.search(network, status, decoder, search)).await.err();
+        losses.failure = match latest {
+            Ok(Some(latest)) => Box::pin(losses.search(network, status, decoder, search, latest)).await.err(),
+            Ok(None) => None,
+            Err(error) => Some(error),
+        };
         losses.is_incomplete |= losses.failure.is_some();
         losses
     }
@@ -35,11 +55,11 @@ impl Losses {
         status: &WorkflowStatus,
         decoder: &Decoder,
         search: Search<'_>,
+        latest: LatestRuns<'_>,
     ) -> anyhow::Result<()> {
+        let LatestRuns { chains, mut ledger } = latest;
         let found = &status.found;
-        let Some(chains) = Chains::open(network, found).await? else { return Ok(()) };
         let code = published::code(network, found).await?;
-        let mut ledger = Ledger::read(network, found, search.runs).await?;
         let is_running = matches!(status.state, State::Active | State::Resting);
         let default_due = ledger.latest(found.id).map(|run| run.due).max(ledger.last_missed_list());
         let had_items = Box::pin(name_missed_lists(network, &mut ledger, search)).await?;
