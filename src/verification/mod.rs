@@ -5,13 +5,14 @@ mod certificate;
 mod compare;
 mod rerun;
 
+use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::{Address, B256};
 use anyhow::Context;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
-use ditto_chain::{Batcher, ContractsConfig, LATEST, Request, RpcError, SetReader, read_head};
+use ditto_chain::{Batcher, ContractsConfig, LATEST, Request, RpcError, SetReader, first_block_where, read_head};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::task::WorkflowId;
@@ -132,15 +133,9 @@ impl Verifier {
             }
             tokio::time::sleep(PAUSE).await;
         }
-        let (mut lacking, mut served) = (from, head);
-        while lacking + 1 < served {
-            let middle = lacking.midpoint(served);
-            if self.lacks_state(middle).await {
-                lacking = middle;
-            } else {
-                served = middle;
-            }
-        }
+        let has_state = |block| async move { Ok::<_, Infallible>(!self.lacks_state(block).await) };
+        let Ok(served) = first_block_where(from + 1..head, has_state).await;
+        let lacking = served - 1;
         Some(lacking + (head.saturating_sub(lacking) / 4).min(MARGIN_BLOCKS))
     }
 

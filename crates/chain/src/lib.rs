@@ -20,6 +20,7 @@ mod rpc;
 pub mod storage_price;
 mod wire;
 
+pub use blocks::bisection::first_block_where;
 pub use blocks::block_space::{BlockSpace, BlockUsage};
 pub use blocks::block_time::{block_at, last_at};
 pub use blocks::crowding::{CROWDED_PERCENT, is_crowded};

@@ -3,7 +3,7 @@
 use alloy::sol_types::{SolCall, SolEvent};
 use ditto_chain::bindings::registry::WorkflowRegistry::{WorkflowPublished, countCall, workflowOfCall};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::enabledAtCall;
-use ditto_chain::{EthCall, LogFilter, RpcError};
+use ditto_chain::{EthCall, LogFilter, RpcError, first_block_where};
 use ditto_protocol::task::WorkflowId;
 
 use crate::chain::block::timestamp;
@@ -65,18 +65,11 @@ pub(super) async fn session_opened(network: &Network, id: WorkflowId) -> Result<
 
 /// The block in which the registry's count reached the id, by bisection of old state.
 async fn first_counted(network: &Network, id: WorkflowId) -> Result<u64, RpcError> {
-    let call = EthCall::function(network.contracts.registry, &countCall {});
-    let mut low = network.first_block;
-    let mut high = network.block.number;
-    while low < high {
-        let middle = low.midpoint(high);
-        let count = network.rpc.execute(&call, middle.into()).await?;
+    let call = &EthCall::function(network.contracts.registry, &countCall {});
+    let is_counted = |block: u64| async move {
+        let count = network.rpc.execute(call, block.into()).await?;
         // Before the registry's deployment, the answer is empty.
-        if countCall::abi_decode_returns(&count).is_ok_and(|count| count >= id) {
-            high = middle;
-        } else {
-            low = middle + 1;
-        }
-    }
-    Ok(low)
+        Ok::<_, RpcError>(countCall::abi_decode_returns(&count).is_ok_and(|count| count >= id))
+    };
+    first_block_where(network.first_block..network.block.number, is_counted).await
 }

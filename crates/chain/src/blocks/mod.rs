@@ -1,5 +1,6 @@
 //! A chain's blocks: its heads, their times, and their room.
 
+pub(crate) mod bisection;
 pub(crate) mod block_space;
 pub(crate) mod block_time;
 pub(crate) mod crowding;

@@ -8,23 +8,21 @@ use std::collections::BTreeSet;
 use ditto_tx::{Stage, Submission};
 
 use super::record::BatchRecord;
-use super::table::{BATCHES, batch_key, decode};
+use super::table::decode;
 use super::{Ledger, LedgerError};
 use crate::batch::PartId;
 
-impl Ledger {
-    /// Whether the stored submission differs from this one only in that it is prepared and not sent.
-    pub(super) fn is_stored_as_prepared(&self, id: PartId, submission: &Submission) -> Result<bool, LedgerError> {
-        if submission.stage != Stage::Sent {
-            return Ok(false);
-        }
-        let row = self.writer.store().get(BATCHES, batch_key(id).as_slice(), <[u8]>::to_vec)?;
-        let Some(row) = row else { return Ok(false) };
-        let record: BatchRecord = decode(&row)?;
-        let prepared = Submission { stage: Stage::Prepared, ..submission.clone() };
-        Ok(!record.powerless && record.submission == Some(prepared))
+/// Whether the submission in a batch's row differs from this one only in that it is prepared and not sent.
+pub(super) fn is_stored_as_prepared(row: &[u8], submission: &Submission) -> Result<bool, LedgerError> {
+    if submission.stage != Stage::Sent {
+        return Ok(false);
     }
+    let record: BatchRecord = decode(row)?;
+    let prepared = Submission { stage: Stage::Prepared, ..submission.clone() };
+    Ok(!record.powerless && record.submission == Some(prepared))
+}
 
+impl Ledger {
     /// The present state of a stored submission.
     pub(super) fn with_acceptance(&self, id: PartId, mut stored: Submission) -> Submission {
         if stored.stage == Stage::Prepared && self.accepted.lock().contains(&id) {

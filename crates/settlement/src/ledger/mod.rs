@@ -216,12 +216,13 @@ impl Ledger {
     /// # Errors
     /// When the change is not on disk. Then nothing may be sent.
     pub async fn submit(&self, id: PartId, submission: &Submission) -> Result<(), LedgerError> {
+        let key = batch_key(id);
+        let stored =
+            self.writer.store().get(BATCHES, key.as_slice(), |row| accepted::is_stored_as_prepared(row, submission))?;
         // The whole batch has ended, usually by this submission: there is nothing to record, and no sync to wait
         // for.
-        if self.writer.store().get(BATCHES, batch_key(id).as_slice(), |_| ())?.is_none() {
-            return Ok(());
-        }
-        if self.is_stored_as_prepared(id, submission)? {
+        let Some(is_prepared) = stored.transpose()? else { return Ok(()) };
+        if is_prepared {
             self.accepted.lock().insert(id);
             return Ok(());
         }
