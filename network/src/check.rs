@@ -1,5 +1,7 @@
 //! Verifies a deployment: its code, wiring, delays and rights.
 
+mod prefetch;
+
 use alloy::primitives::Address;
 use ditto_announcement::{Announced, foreign_power_source};
 use ditto_chain::released;
@@ -30,6 +32,7 @@ const DISTRUST: &str = "do not use this network until its governance has explain
 type Section = fn(&mut Planner, &Deployment, &mut Findings) -> Result<()>;
 
 pub fn run(planner: &mut Planner, deployment: &Deployment) -> Result<Vec<Finding>> {
+    prefetch::target_chain(planner, deployment)?;
     let mut findings = Findings::default();
     let sections: [(_, Section); 6] = [
         ("code", check_code),

@@ -95,7 +95,7 @@ impl Deployment {
     fn discover(planner: &mut Planner, address: Address, layout: Option<Layout>) -> Result<Self> {
         let chain = planner.target_chain();
         let center = Contract { kind: Kind::Center, chain, address };
-        prefetch::contracts(planner.fork(chain)?.remote(), None, &[center]);
+        prefetch::contract(planner.fork(chain)?.remote(), center);
         let text = planner.read(center, AttestationCenter::announcementCall {})?;
         let slots = SlotSchedule {
             genesis_seconds: planner.read(center, AttestationCenter::genesisCall {})?,
@@ -113,8 +113,10 @@ impl Deployment {
         if let Some(layout) = layout {
             for on in BTreeSet::from_iter(reachable_l1.into_iter().chain([chain])) {
                 let kinds = Kind::ALL.iter().filter(|kind| chain_of(**kind) == Some(on));
-                let contracts = Vec::from_iter(kinds.map(|kind| layout.contract(*kind)));
-                prefetch::contracts(planner.fork(on)?.remote(), Some(layout.address(Kind::Deployer)), &contracts);
+                let mut contracts = Vec::from_iter(kinds.map(|kind| layout.contract(*kind)));
+                let revised = REVISED.into_iter().filter(|kind| chain_of(*kind) == Some(on));
+                contracts.extend(revised.map(|kind| layout.revision(kind, 2)));
+                prefetch::contracts(planner.fork(on)?.remote(), layout.address(Kind::Deployer), &contracts);
             }
         }
         let mut revised = Vec::new();

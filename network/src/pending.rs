@@ -25,7 +25,7 @@ use crate::{decode, govern, logs};
 /// A proposal lapses this long after it became due.
 pub(crate) const LAPSE: u64 = 7 * DAY;
 /// The longest settling time, and the week after it.
-const OLDEST_PROPOSAL: u64 = 30 * DAY + LAPSE;
+pub(crate) const OLDEST_PROPOSAL: u64 = 30 * DAY + LAPSE;
 
 #[derive(Debug, Serialize)]
 pub struct Pending {

@@ -43,6 +43,9 @@ impl Planner {
         let (value, Self { forks, mut plan, .. }) =
             task.await.map_err(|error| Error::Simulation(error.to_string()))??;
         for (chain, fork) in forks {
+            if plan.steps.iter().all(|step| step.chain != chain) {
+                continue;
+            }
             let base_fee = fork.remote().head.base_fee();
             let tip = Payer::new(fork.remote().rpc.clone(), Address::ZERO, base_fee).await.fees().priority;
             for step in plan.steps.iter_mut().filter(|step| step.chain == chain) {

@@ -279,8 +279,9 @@ impl History for Before<'_> {
         if !trailers.contains_key(&execution) {
             let pin = Pin { chain_id: network.rpc.chain(), number: network.block.number, hash: network.block.hash };
             let earliest = self.pin_times(pin.chain_id).at(execution.slot.saturating_sub(EARLIER_TRAILERS));
-            let from = self.chains.first_after(pin, earliest).await?;
-            let end = self.chains.first_after(pin, rules.valid_until(rules.last_attempt(execution.slot))).await?;
+            let latest = rules.valid_until(rules.last_attempt(execution.slot));
+            let (from, end) =
+                futures::try_join!(self.chains.first_after(pin, earliest), self.chains.first_after(pin, latest))?;
             let modules = self.chains.modules().await?;
             let filter = operation_logs::trailers(&modules, account);
             let found = if let Ok(found) = logs::cached(network, &filter, from..=end.saturating_sub(1), 0).await {

@@ -41,24 +41,41 @@ impl Details {
         last: usize,
         operator: operator::Report,
     ) -> anyhow::Result<Self> {
+        let (details, congestion, ()) = futures::join!(
+            Box::pin(Self::read_workflow(scope, id, last, operator)),
+            read_congestion(scope.network),
+            prefetch::report_by_id(scope.network, id),
+        );
+        let mut details = details?;
+        details.report.findings.extend(congestion.map(Finding::Congestion));
+        Ok(details)
+    }
+
+    async fn read_workflow(
+        scope: &Scope<'_>,
+        id: WorkflowId,
+        last: usize,
+        operator: operator::Report,
+    ) -> anyhow::Result<Self> {
         let Scope { network, nodes, script, .. } = *scope;
-        let (found, congestion, ()) =
-            futures::join!(published::find(network, id), read_congestion(network), prefetch::report_by_id(network, id));
-        let found = found?;
+        let found = published::find(network, id).await?;
         let code = published::code(network, &found).await;
         let mut decoder = scope.decoder.clone();
         if let Some(text) = code.as_ref().ok().and_then(|code| std::str::from_utf8(code).ok()) {
             decoder.learn_code(text);
         }
-        let (status, latest, mut follows, ()) = futures::join!(
-            inspect::at(network, found.clone(), last.max(REPEATED), &decoder),
+        let scope = Scope { decoder: &decoder, is_detailed: true, ..*scope };
+        let assess = async {
+            let status = inspect::at(network, found.clone(), last.max(REPEATED), &decoder).await?;
+            anyhow::Ok(Box::pin(Report::assess(&scope, status, operator, &mut Memory::default())).await)
+        };
+        let (report, latest, mut follows, ()) = futures::join!(
+            Box::pin(assess),
             Box::pin(LatestRuns::read(network, &found, scope.searched_runs)),
             Following::of_workflow(network, &found),
             prefetch::past(network, &found),
         );
-        let status = status?;
-        let scope = Scope { decoder: &decoder, is_detailed: true, ..*scope };
-        let mut report = Box::pin(Report::assess(&scope, status, operator, &mut Memory::default())).await;
+        let mut report = report?;
         Box::pin(report.add_losses(&scope, latest)).await;
 
         let mut tried = report.facts.attempted().cloned().map(Ok);
@@ -84,7 +101,6 @@ impl Details {
         // The dry run may have measured the gas only now.
         report.add_transaction_cap(&scope);
         report.findings.extend(check_outside_data(network, &report.status).await.into_iter().map(Finding::Checked));
-        report.findings.extend(congestion.map(Finding::Congestion));
         // Health needs the latest executions, also if none is shown.
         report.status.executions.truncate(last);
         report.status.earlier.truncate(last);
