@@ -148,6 +148,7 @@ guide: programs
 .PHONY: small-jobs
 small-jobs: setup-scenarios programs
 	$(PYTHON) -m scenarios.jobs --small
+	$(PYTHON) -m scenarios.jobs.allocator
 
 # Follows each kind of fault to the stake on L1, and pays operators from too little ether.
 .PHONY: stake
@@ -207,6 +208,7 @@ jobs: setup-scenarios programs ## payroll, billing, orders and other jobs at the
 	$(PYTHON) -m scenarios.jobs.obstacles
 	$(PYTHON) -m scenarios.jobs.harvest
 	$(PYTHON) -m scenarios.jobs.vaults
+	$(PYTHON) -m scenarios.jobs.allocator
 	$(PYTHON) -m scenarios.jobs.edits
 	$(PYTHON) -m scenarios.jobs.owners_year
 	$(PYTHON) -m scenarios.jobs.successor

@@ -1,42 +1,25 @@
 """The bytecode of Uniswap v3 and Aave v3. It has other licences, so it comes from their npm packages at the first run."""
 
-import base64
 import functools
-import hashlib
 import json
-import subprocess
 import tarfile
-import tempfile
 from pathlib import Path
 from typing import Any
 
 from scenarios.abi import Artifact
 from scenarios.jobs.contracts import Sender
-from scenarios.processes import COMMAND_SECONDS, ROOT, Failure
+from scenarios.npm import download
+from scenarios.processes import ROOT
 
 PACKAGES = ("@aave/core-v3", "@uniswap/v3-core", "@uniswap/v3-periphery")
 # The examples' own tests use the same versions.
 LOCK_FILE = ROOT / "workflows/package-tests/package-lock.json"
-CACHE = ROOT / "target/jobs"
 ADDRESS_DIGITS = 40
 
 
 def tarball(package: str) -> Path:
-    """Downloads a package without its dependencies, unless it is in the cache."""
     locked = json.loads(LOCK_FILE.read_text())["packages"][f"node_modules/{package}"]
-    file = CACHE / f"{package.replace('/', '-')}-{locked['version']}.tgz"
-    if file.exists():
-        return file
-    CACHE.mkdir(parents=True, exist_ok=True)
-    with tempfile.TemporaryDirectory(dir=CACHE) as directory:
-        command = ["npm", "pack", "--loglevel=error", f"{package}@{locked['version']}"]
-        if subprocess.call(command, cwd=directory, stdout=subprocess.DEVNULL, timeout=COMMAND_SECONDS):
-            raise Failure(f"npm cannot download {package}")
-        (packed,) = Path(directory).iterdir()
-        digest = base64.b64encode(hashlib.sha512(packed.read_bytes()).digest()).decode()
-        if locked["integrity"] != f"sha512-{digest}":
-            raise Failure(f"{package} does not have the hash in {LOCK_FILE}")
-        return packed.replace(file)
+    return download(package, locked["version"], locked["integrity"])
 
 
 @functools.cache

@@ -5,7 +5,7 @@ import hashlib
 import json
 import os
 import subprocess
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -13,6 +13,7 @@ from scenarios.abi import Artifact, calldata, read
 from scenarios.chain import Chain, address
 from scenarios.processes import COMMAND_SECONDS, ROOT, Failure
 
+MOCKS = Path(__file__).with_name("Contracts.sol")
 # So many addresses fit into one transaction or call.
 CHUNK = 500
 
@@ -28,15 +29,21 @@ def chunks(holders: Sequence[str], size: int = CHUNK) -> Iterator[Sequence[str]]
 
 
 @functools.cache
-def artifacts() -> dict[str, Artifact]:
-    """The contracts of Contracts.sol by name."""
+def artifacts(file: Path = MOCKS) -> dict[str, Artifact]:
+    """The contracts of a Solidity file without imports, by name."""
+    return compile_solidity({"all": file.read_text()}, ["all"])
+
+
+def compile_solidity(sources: Mapping[str, str], wanted: Sequence[str], *, via_ir: bool = False) -> dict[str, Artifact]:
+    """The contracts of the wanted files by name. `sources` has the text of each file, and of all that they import."""
     settings = {
         "evmVersion": "prague",
         "optimizer": {"enabled": True},
-        "outputSelection": {"*": {"*": ["abi", "evm.bytecode.object"]}},
+        "viaIR": via_ir,
+        "outputSelection": {file: {"*": ["abi", "evm.bytecode.object"]} for file in wanted},
     }
-    source = Path(__file__).with_name("Contracts.sol").read_text()
-    request = json.dumps({"language": "Solidity", "sources": {"all": {"content": source}}, "settings": settings})
+    files = {file: {"content": text} for file, text in sources.items()}
+    request = json.dumps({"language": "Solidity", "sources": files, "settings": settings})
     solc = ROOT / "scripts/solc"
     version = subprocess.check_output([solc, "--version"], text=True, timeout=COMMAND_SECONDS)
     digest = hashlib.sha256((version + request).encode()).hexdigest()
@@ -50,8 +57,11 @@ def artifacts() -> dict[str, Artifact]:
         partial = cache.with_suffix(f".{os.getpid()}")
         partial.write_text(output)
         partial.replace(cache)
-    contracts = json.loads(cache.read_text())["contracts"]["all"]
-    return {name: Artifact(contract["abi"], contract["evm"]["bytecode"]["object"]) for name, contract in contracts.items()}
+    return {
+        name: Artifact(contract["abi"], contract["evm"]["bytecode"]["object"])
+        for file in json.loads(cache.read_text())["contracts"].values()
+        for name, contract in file.items()
+    }
 
 
 class Sender:

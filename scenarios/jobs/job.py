@@ -112,13 +112,14 @@ class Job(ABC):
         self.network.chain.fund(account)
         return Owner(key, account)
 
-    def copy_example(self, owner: Owner, replacements: Mapping[str, str]) -> Path:
-        """Copies the example of this job's name. Only addresses, chains and times may be replaced."""
+    def copy_example(self, owner: Owner, replacements: Mapping[str, str], source: str = "workflow.toml") -> Path:
+        """Copies this job's example, with `source` as its manifest. Only addresses, chains and times may be replaced."""
         examples = self.directory / owner.account
         for name in (self.name, "shared"):
             shutil.copytree(EXAMPLES / name, examples / name)
         file = examples / self.name / "workflow.toml"
-        manifest = re.sub(r"(target_chain|chainId) = 1$", rf"\1 = {CHAIN_ID}", file.read_text(), flags=re.MULTILINE)
+        manifest = file.with_name(source).read_text()
+        manifest = re.sub(r"(target_chain|chainId) = 1$", rf"\1 = {CHAIN_ID}", manifest, flags=re.MULTILINE)
         for old, new in {ACCOUNT: owner.account, **replacements}.items():
             if old not in manifest:
                 raise Failure(f"the example {self.name} no longer contains {old}")

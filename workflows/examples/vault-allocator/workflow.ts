@@ -1,76 +1,92 @@
-// Keeps a vault's assets spread over ERC-4626 markets. One curator publishes it, and each vault follows with its own targets.
-import { defineWorkflow } from "@ditto/workflow";
-import { type Address, encodeFunctionData, erc20Abi, erc4626Abi, parseAbi } from "viem";
+// Keeps a MetaMorpho vault's assets spread over its markets. One curator publishes it, and each vault follows with its own targets.
+import { type Chain, defineWorkflow } from "@ditto/workflow";
+import { type Address, encodeFunctionData, type Hex, maxUint256, parseAbi } from "viem";
 
 interface Args {
   chainId: number;
   vault: Address;
-  /** Each market's share of the vault's assets, in basis points. The rest stays idle. */
-  targets: { market: Address; bps: number }[];
-  /** A market is left alone while it is this close to its target. */
+  /** Each market's id, and its share of the assets in basis points. The vault's other markets are emptied. */
+  targets: { market: Hex; bps: number }[];
+  /** Nothing happens until more than this share of the assets can move. */
   toleranceBps: number;
 }
 
-export const vaultAbi = parseAbi([
-  "function allocate(address market, uint256 assets)",
-  "function deallocate(address market, uint256 assets)",
-  "error NotAllocator(address account)",
-  "error InvalidMarket(address market)",
+export const abi = parseAbi([
+  "struct MarketParams { address loanToken; address collateralToken; address oracle; address irm; uint256 lltv; }",
+  "function MORPHO() view returns (address)",
+  "function withdrawQueueLength() view returns (uint256)",
+  "function withdrawQueue(uint256 index) view returns (bytes32)",
+  "function config(bytes32 id) view returns (uint184 cap, bool enabled, uint64 removableAt)",
+  "function reallocate((MarketParams marketParams, uint256 assets)[] allocations)",
+  "function idToMarketParams(bytes32 id) view returns (MarketParams)",
+  "function accrueInterest(MarketParams marketParams)",
+  "function market(bytes32 id) view returns (uint128, uint128, uint128, uint128, uint128, uint128)",
+  "function position(bytes32 id, address user) view returns (uint256, uint128, uint128)",
 ]);
-const WHOLE = 10_000;
 
-// biome-ignore lint/complexity/useMathMinMax: Math.min takes no bigint.
-const least = (...amounts: bigint[]) => amounts.reduce((a, b) => (a < b ? a : b));
+const least = (a: bigint, b: bigint) => (a < b ? a : b);
+const sum = (amounts: bigint[]) => amounts.reduce((a, b) => a + b, 0n);
+
+async function readMarkets(chain: Chain, vault: Address) {
+  const [morpho, count] = await chain.readContracts([
+    { address: vault, abi, functionName: "MORPHO" },
+    { address: vault, abi, functionName: "withdrawQueueLength" },
+  ]);
+  const queue = { address: vault, abi, functionName: "withdrawQueue" } as const;
+  const contracts = Array.from({ length: Number(count) }, (_, index) => ({ ...queue, args: [BigInt(index)] as const }));
+  const markets = (await chain.multicall({ contracts, allowFailure: false })).map(async (id) => {
+    const params = await chain.readContract({ address: morpho, abi, functionName: "idToMarketParams", args: [id] });
+    // Morpho's views omit the interest since the market's last use. The later calls see what the first one adds.
+    const [, [supplied, allShares, borrowed], [shares], [cap]] = await chain.multicall({
+      allowFailure: false,
+      contracts: [
+        { address: morpho, abi, functionName: "accrueInterest", args: [params] },
+        { address: morpho, abi, functionName: "market", args: [id] },
+        { address: morpho, abi, functionName: "position", args: [id, vault] },
+        { address: vault, abi, functionName: "config", args: [id] },
+      ],
+    });
+    // Every market has one virtual asset and a million virtual shares.
+    const held = (shares * (supplied + 1n)) / (allShares + 1_000_000n);
+    return { id, params, held, cap, supplied, borrowed };
+  });
+  return Promise.all(markets);
+}
 
 export default defineWorkflow<Args>({
   async run(ctx) {
     const { chainId, vault, targets, toleranceBps } = ctx.args;
-    if (targets.reduce((sum, { bps }) => sum + bps, 0) > WHOLE)
-      throw new Error("the targets exceed 10,000 basis points");
-    const chain = ctx.chain(chainId);
-    const [asset, total] = await chain.readContracts([
-      { address: vault, abi: erc4626Abi, functionName: "asset" },
-      { address: vault, abi: erc4626Abi, functionName: "totalAssets" },
-    ]);
-    const share = (bps: number) => (total * BigInt(bps)) / BigInt(WHOLE);
-    const positions = await Promise.all(
-      targets.map(async ({ market, bps }) => {
-        const [shares, liquid, room] = await chain.readContracts([
-          { address: market, abi: erc4626Abi, functionName: "balanceOf", args: [vault] },
-          { address: market, abi: erc4626Abi, functionName: "maxWithdraw", args: [vault] },
-          { address: market, abi: erc4626Abi, functionName: "maxDeposit", args: [vault] },
-        ]);
-        const held = await chain.readContract({
-          address: market,
-          abi: erc4626Abi,
-          functionName: "convertToAssets",
-          args: [shares],
-        });
-        return { market, excess: held - share(bps), liquid, room };
-      }),
-    );
+    const markets = await readMarkets(ctx.chain(chainId), vault);
+    const bpsOf = (id: Hex) => BigInt(targets.find(({ market }) => market.toLowerCase() === id)?.bps ?? 0);
+    if (sum(markets.map(({ id }) => bpsOf(id))) !== 10_000n)
+      throw new Error("the targets of the vault's enabled markets must add up to 10,000 basis points");
 
-    let idle = await chain.readContract({ address: asset, abi: erc20Abi, functionName: "balanceOf", args: [vault] });
-    const calls = [];
-    // Withdrawals come first, because they pay for the deposits.
-    for (const { market, excess, liquid } of positions) {
-      const assets = least(excess, liquid);
-      if (assets <= share(toleranceBps)) continue;
-      calls.push({
-        to: vault,
-        data: encodeFunctionData({ abi: vaultAbi, functionName: "deallocate", args: [market, assets] }),
-      });
-      idle += assets;
+    const total = sum(markets.map(({ held }) => held));
+    const share = (bps: bigint) => (total * bps) / 10_000n;
+    // Interest accrues until the call executes, so stay this far from a cap, and from the end of a market's liquidity.
+    const margin = share(1n);
+    const gaps = markets.map(({ id, params, held, cap, supplied, borrowed }) => {
+      const target = share(bpsOf(id));
+      const liquid = borrowed > 0n ? supplied - borrowed - margin : supplied;
+      return { params, held, surplus: least(held - target, liquid), room: least(target, cap - margin) - held };
+    });
+    const sources = gaps.filter(({ surplus }) => surplus > margin);
+    const sinks = gaps.filter(({ room }) => room > margin);
+    const moved = least(sum(sources.map(({ surplus }) => surplus)), sum(sinks.map(({ room }) => room)));
+    if (moved <= share(BigInt(toleranceBps))) return;
+
+    // An allocation names what the vault holds afterwards. Withdrawals come first, because they pay for the supplies.
+    const allocations = [];
+    let [toWithdraw, toSupply] = [moved, moved];
+    for (const { params, held, surplus } of sources) {
+      if (toWithdraw > 0n) allocations.push({ marketParams: params, assets: held - least(surplus, toWithdraw) });
+      toWithdraw -= surplus;
     }
-    for (const { market, excess, room } of positions) {
-      const assets = least(-excess, room, idle);
-      if (assets <= share(toleranceBps)) continue;
-      calls.push({
-        to: vault,
-        data: encodeFunctionData({ abi: vaultAbi, functionName: "allocate", args: [market, assets] }),
-      });
-      idle -= assets;
+    for (const { params, held, room } of sinks) {
+      // The vault must supply exactly what it withdrew, so the last market takes the rest.
+      if (toSupply > 0n) allocations.push({ marketParams: params, assets: room < toSupply ? held + room : maxUint256 });
+      toSupply -= room;
     }
-    if (calls.length > 0) return calls;
+    return [{ to: vault, data: encodeFunctionData({ abi, functionName: "reallocate", args: [allocations] }) }];
   },
 });

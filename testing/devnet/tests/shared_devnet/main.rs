@@ -89,10 +89,7 @@ static STORIES: [Story; 31] = [
 ];
 
 /// The stories of a second network, which also has a DittoEntryPoint.
-static WITH_VAULTS: [Story; 2] = [
-    ("vaults: allocator", curated_vaults::vaults_follow_one_allocator),
-    ("vaults: deposit", curated_vaults::a_curated_deposit_pays_each_follower),
-];
+static WITH_VAULTS: [Story; 1] = [("vaults: deposit", curated_vaults::a_curated_deposit_pays_each_follower)];
 
 /// `STORY=money` runs a single story.
 #[test]
