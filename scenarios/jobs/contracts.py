@@ -70,9 +70,13 @@ class Sender:
     def __init__(self, chain: Chain, name: str) -> None:
         self.chain = chain
         self.address = chain.unlocked_account(addresses(f"sender of {name}", 1)[0])
+        # The limit of each transaction. Without one, anvil estimates it.
+        self.gas: int | None = None
 
     def transact(self, to: str | None, data: bytes) -> Any:
         transaction = {"from": self.address, "to": to, "data": f"0x{data.hex()}"}
+        if self.gas:
+            transaction["gas"] = hex(self.gas)
         return self.chain.receipt(self.chain.send(transaction))
 
     def send(self, to: str, signature: str, *values: object) -> None:

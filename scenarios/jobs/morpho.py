@@ -37,6 +37,8 @@ LLTV = 8 * 10**17
 # The oracle's price of a collateral that is worth as much as the loan's token.
 PAR = 10**36
 MAX_UINT256 = 2**256 - 1
+# Enough to deploy a vault.
+GAS = 8_000_000
 
 
 @functools.cache
@@ -70,6 +72,8 @@ class Morpho:
     """Lends one token. The sender owns the contracts, and is the only depositor and the only borrower."""
 
     def __init__(self, sender: Sender, token: Token) -> None:
+        # An estimate omits the accrual of interest if the market was used in the newest block.
+        sender.gas = GAS
         self.sender = sender
         self.token = token
         self.address = sender.create(contracts()["Morpho"], sender.address)

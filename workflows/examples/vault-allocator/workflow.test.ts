@@ -67,10 +67,11 @@ test("withdraws first, and gives the rest to the last market", async () => {
   ]);
 });
 
-test("empties a market without a target", async () => {
-  expect(await allocationsFor([{ held: 1_000_000n }, { bps: 10_000, held: 0n }])).toEqual([
+test("empties a market without a target, even if its assets do not divide evenly", async () => {
+  expect(await allocationsFor([{ held: 1_000_001n }, { bps: 5000, held: 0n }, { bps: 5000, held: 0n }])).toEqual([
     [0, 0n],
-    [1, maxUint256],
+    [1, 500_001n],
+    [2, maxUint256],
   ]);
 });
 

@@ -62,7 +62,8 @@ export default defineWorkflow<Args>({
       throw new Error("the targets of the vault's enabled markets must add up to 10,000 basis points");
 
     const total = sum(markets.map(({ held }) => held));
-    const share = (bps: bigint) => (total * bps) / 10_000n;
+    // Rounded up, so that the targets have room for all that an emptied market holds.
+    const share = (bps: bigint) => (total * bps + 9_999n) / 10_000n;
     // Interest accrues until the call executes, so stay this far from a cap, and from the end of a market's liquidity.
     const margin = share(1n);
     const gaps = markets.map(({ id, params, held, cap, supplied, borrowed }) => {
