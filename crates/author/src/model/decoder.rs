@@ -5,7 +5,7 @@ use std::collections::HashMap;
 
 use alloy::dyn_abi::{DynSolType, DynSolValue, EventExt, FunctionExt, JsonAbiExt};
 use alloy::json_abi::{Error, Event, Function, Param};
-use alloy::primitives::{B256, I256, U256, hex};
+use alloy::primitives::{Address, B256, I256, U256, hex};
 use alloy::sol_types::{Panic, Revert, SolError};
 use ditto_chain::refusal_in_words;
 use ditto_workflow::policy::{PER_FOLLOWER, Rule};
