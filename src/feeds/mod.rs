@@ -1,4 +1,5 @@
-//! Signed values from outside the chain, as an operator holds them (`docs/spec/decisions/0033-one-value-for-a-time.md`).
+//! Signed values from outside the chain, as an operator holds them.
+//! Reasons: `docs/spec/decisions/0033-a-feed-has-one-value-for-each-time.md`.
 //!
 //! Values arrive over HTTP, by gossip and in proposals. The operator never fetches one.
 

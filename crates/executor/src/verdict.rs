@@ -7,7 +7,7 @@
 //! - its executor attempted no run in that half;
 //! - another executor ran the workflow later, which shows that the run would have paid.
 //!
-//! The last two follow from the chain. Reasons: `docs/spec/decisions/0021-operators-judge-executors.md`.
+//! The last two follow from the chain. Reasons: `docs/spec/decisions/0021-operators-certify-idle-executors.md`.
 //!
 //! An operator judges a turn only if it checked at least half of the blocks in its second half, and retries a verdict
 //! for 2,048 blocks.

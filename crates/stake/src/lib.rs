@@ -14,7 +14,7 @@
 //! Proofs of double signing need no signatures ([`convictions`]).
 //!
 //! Signing two different sets for one number is not a fault: each is true at its own L1 block, and the contract accepts
-//! only one. Reasons: `docs/spec/decisions/0017-power-follows-stake.md`.
+//! only one. Reasons: `docs/spec/decisions/0017-operators-certify-the-next-operator-set.md`.
 
 #![cfg_attr(not(test), warn(unused_crate_dependencies))]
 

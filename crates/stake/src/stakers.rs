@@ -3,7 +3,7 @@
 //! Operators are paid on the target chains ([`crate::rewards`]), and stakers are on L1. If L1 governance enables it,
 //! stakers are paid for the same work: operators relay the certified sums as a message for L1
 //! ([`crate::Message::OnL1`]), and `StakerPayments` pays EigenLayer a token for their increase. Sums are cumulative, so
-//! a lost or late message loses no payment. Reasons: `docs/spec/decisions/0025-stakers-are-paid-on-l1.md`.
+//! a lost or late message loses no payment. Reasons: `docs/spec/decisions/0025-stakers-are-paid-through-eigenlayer.md`.
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::aliases::U96;

@@ -14,7 +14,7 @@
 //! An operator without `[stake]` in its configuration has none of this, and does not get the votes. The stages do not
 //! inspect messages, so operators can certify other decisions in the same way, such as the suspension of performers
 //! ([`Suspensions`]).
-//! Reasons: `docs/spec/decisions/0017-power-follows-stake.md`.
+//! Reasons: `docs/spec/decisions/0017-operators-certify-the-next-operator-set.md`.
 
 mod abstention;
 mod certify;

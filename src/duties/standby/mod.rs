@@ -8,7 +8,7 @@
 //! the batches that this operator judged.
 //!
 //! Operators submit one after the other, in an order that changes with the slot, so that only one transaction is
-//! sent. `docs/spec/decisions/0012-operators-stand-by.md` has the reasons.
+//! sent. `docs/spec/decisions/0012-operators-are-standbys-for-the-aggregator.md` has the reasons.
 
 mod intake;
 

@@ -5,7 +5,7 @@
 //! On the network, a copy counts if it has proven the key to this process: on a connection, or by signing a challenge that a
 //! common peer relays. So nobody without the key can keep an operator silent. Every process has a peer id of its own, even in
 //! a copy of a whole disk. After every start, an operator gives the proof some seconds before it signs. Reasons:
-//! `docs/spec/decisions/0023-copies-of-an-operator-meet.md`.
+//! `docs/spec/decisions/0023-doppelganger-detection-between-peers.md`.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -10,7 +10,7 @@
 //!
 //! All inputs to an epoch's earnings are fixed when the epoch is over, so it does not matter when an operator
 //! computes them. Sums never fall, and each root contains all earlier earnings: an uncertified epoch is part of
-//! the next root. Reasons: `docs/spec/decisions/0019-operators-are-paid.md`.
+//! the next root. Reasons: `docs/spec/decisions/0019-operators-certify-their-rewards.md`.
 
 mod books;
 mod certified;
