@@ -3,41 +3,7 @@
 //! It responds from the start, even while the operator waits for chains and peers; values that are not known yet
 //! are left out.
 //!
-//! The JSON object has these fields:
-//!
-//! - `binary`, `version`, `engine_id` and `uptime_seconds` describe the process.
-//! - `ready` and `checks` are as in `/health/ready`, with `reason` and `since_seconds`.
-//! - `waits` lists the failing checks that need no repair, each with what it waits for: `operator_set` or `first_slot`.
-//! - `network`, `network_id` and `target_chain` name the network.
-//! - `slot`, `slot_elapsed_ms` and `slot_seconds` give the slot by the local clock.
-//! - `role` has the `name` `performer` (with `rank`), `attester` or `watcher` (no voting power).
-//! - `next_turn` has the next `slot` with rank 0, and `in_seconds`. It is absent if there is none within 1,024 slots,
-//!   or during a suspension.
-//! - `operator_set` has `id`, `members`, `power`, `own_index` and `own_power`.
-//! - `chains` has each chain's `id`, `head` and `head_age_seconds`.
-//! - `workflows` counts those that are `awake`, `asleep` and `queued`. Its `changes` says how each watched chain is
-//!   followed: `access_lists`, `traces`, `reloading` or `polling`.
-//! - `peers`, `listen` and `peer_id` are the admitted peers, the node's own addresses and its libp2p id.
-//! - `consensus_key` and `signer` are the public keys, and `balance` has the signer's `address`, `wei` and
-//!   `age_seconds`.
-//! - `stages` has each stage's `queue`, `capacity`, `busy`, `workers`, `handled_total` and `dropped_total`.
-//! - `last_vote` has `slot`, the batch (`what`), `age_seconds` and the `outcome`: `direct`, `gossiped`, `refused` or
-//!   `undelivered`. `last_certificate` is the last batch with this operator's vote that finished on the chain.
-//! - `standby` is the readiness to replace the aggregator, which does not affect `ready`. `last_submission` is the last
-//!   mined submission.
-//! - `stake` has the future `power`, `l1_block`, `followed_age_seconds` (the age of the stake behind the certified
-//!   powers), `rounds_without_quorum`, `abstains`, `convicted`, and all operators' `refusable_convictions` and
-//!   `unslashed_convictions`.
-//! - `income` has `earned_wei` and `claimable_wei` of `account` up to `epoch`, `unpaid_epochs` (consecutive epochs that
-//!   paid only others), `uncertified_epochs`, and the `funded_epochs` that the contract can still pay.
-//! - `executor` has `on_duty`, the runs, earnings and costs `since` a given time, `turns`, `missed_turns`, and
-//!   `last_missed` with its `reason`.
-//! - `slots` has the last 64 slots, each with its rank, `attests` (votes count), `missed` (no plan), `late` (deferred
-//!   or unfinished) and counts per step.
-//!
-//! An aggregator's `/status` has `last_certificate` and `last_submission` instead of `last_vote`. Its `balance` belongs
-//! to `submitter`, and its `slots` are keyed by number. It adds `open_batches` and `rule`, governance's rule for
-//! attesters.
+//! `docs/reference/status.md` documents the fields.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
