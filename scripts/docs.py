@@ -2,7 +2,7 @@
 """Tests the documentation: runs its commands and checks its links.
 
     scripts/docs.py [DIRECTORY OF THE BINARIES]        default: target/debug
-    scripts/docs.py --links                            only links and the table of contents; needs no binaries
+    scripts/docs.py --links                            only links, copies and the table of contents; needs no binaries
 
 Every block of commands (```sh, or ```console with `$ ` before each command and what it prints below) has a hidden mark in the line
 before it:
@@ -17,6 +17,8 @@ and a comment `<!-- before the test: COMMANDS -->`, of one line or several, runs
 order of their page, in a directory that all of the page's blocks share. /etc/ditto and /var/lib/ditto-* are
 replaced by directories below it, a keystore's password exists as systemd's credential, and $REPOSITORY is this
 repository. In the output of a console block, `…` stands for any text.
+
+A block below `<!-- copy of PATH -->` must equal that file of the repository.
 """
 
 import os
@@ -240,6 +242,16 @@ def follow(page, prose, anchors):
     return count
 
 
+def check_copies(page, parts, prose):
+    """Checks that the blocks which show a file of the repository are up to date."""
+    blocks = {line: body for kind, line, _, body, _ in parts if kind == "block"}
+    for line, text in prose:
+        if found := re.fullmatch(r"<!-- copy of (\S+) -->", text):
+            original = ROOT / found[1]
+            if not original.is_file() or blocks.get(line + 1) != original.read_text().splitlines():
+                problem(page, line, f"the block below is not a copy of {found[1]}")
+
+
 def check_summary(all_pages):
     """Checks that SUMMARY.md lists every page of docs/, because mdBook omits the others."""
     summary = BOOK / "SUMMARY.md"
@@ -259,6 +271,8 @@ def main():
     anchors = {page: slugs(prose) for page, (_, prose) in read.items()}
     links = sum(follow(page, prose, anchors) for page, (_, prose) in read.items())
     check_summary(read)
+    for page, (parts, prose) in read.items():
+        check_copies(page, parts, prose)
     blocks = 0 if only_links else sum(try_page(page, parts, binaries) for page, (parts, _) in read.items())
     for text in problems:
         print(text, file=sys.stderr)
