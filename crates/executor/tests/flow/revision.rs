@@ -41,7 +41,7 @@ async fn an_unused_turn_is_taken_over_and_its_executor_is_not_judged_idle() {
     fixture.mine_until("the takeover is counted", async || takeovers() > before).await;
 }
 
-/// One owner moves between two payments, as in docs/operator/upgrading.md. Another stays.
+/// One owner moves between two payments, as in docs/workflows/vaults.md. Another stays.
 #[tokio::test(flavor = "multi_thread")]
 async fn one_executor_serves_both_entry_points_while_an_owner_moves() {
     let stays = Address::repeat_byte(0x78);
