@@ -289,7 +289,7 @@ coverage: setup ## the lines of the contracts that their tests reach
 slither: setup ## static analysis of the contracts (needs slither-analyzer from PyPI)
 	scripts/slither.sh
 
-# In no tier, because the bytecode is frozen: docs/design/security.md.
+# In no tier, because the bytecode is frozen: docs/spec/audit.md.
 .PHONY: prove
 prove: ## symbolic proofs of the validator module's bytecode, with halmos
 	@scripts/setup.sh prove
