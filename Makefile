@@ -27,7 +27,7 @@ help:
 
 .PHONY: demo
 demo: ## a whole network on this machine: 4 operators, 24 workflows, 300 watchers, 8 vaults, 10 slots
-	@echo "The demo compiles its programs first. A first build takes about 16 minutes on two 2.0 GHz cores; the demo itself takes one."
+	@echo "The demo compiles its programs first, which takes nearly all of its time: docs/design/building.md."
 	@scripts/setup.sh
 	cargo build --workspace --bin ditto-devnet --bin ditto-operator --bin ditto-aggregator
 	target/debug/ditto-devnet --operators 4 --workflows 24 --watchers 300 --vaults 8 --slots 10 --slot-seconds $(or $(SLOT_SECONDS),2) --fit-slots $(if $(DETAILS),,--brief)
@@ -121,7 +121,7 @@ successor: setup-scenarios programs
 
 FULL := sim quorum forks guide small-jobs stake nat networks alerts clippy-wasm npm doc-tests
 .PHONY: test-full
-test-full: $(FULL) ## all other tests. Each part is a target: docs/design/contributing.md
+test-full: $(FULL) ## all other tests. Each part is a target: docs/design/building.md
 
 .PHONY: sim
 sim: programs
@@ -318,7 +318,7 @@ packages-test: setup-python programs ## runs these packages under systemd in a c
 	packaging/test.sh
 	packaging/image.sh $(PACKAGES)
 
-# docs/design/contributing.md.
+# packaging/README.md.
 .PHONY: release
 release: setup-python ## builds the packages and the book, tests the packages, and assembles target/release-candidate
 	@scripts/release/main.py

@@ -1,4 +1,4 @@
-# The tiers of docs/design/contributing.md. The make targets install what they need besides the toolchains.
+# The tiers of docs/design/building.md. The make targets install what they need besides the toolchains.
 name: Tests
 
 on:

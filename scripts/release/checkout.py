@@ -49,7 +49,7 @@ def shared_version(root: Path) -> str:
     npm_version = json.loads((root / NPM_MANIFEST).read_text())["version"]
     if npm_version != version:
         raise ReleaseError(
-            f"Cargo.toml has version {version}, but {NPM_MANIFEST} has {npm_version}; see docs/design/contributing.md"
+            f"Cargo.toml has version {version}, but {NPM_MANIFEST} has {npm_version}; see packaging/README.md"
         )
     return version
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Builds a release's files once, tests those files, and assembles the candidate: docs/design/contributing.md."""
+"""Builds a release's files once, tests those files, and assembles the candidate: packaging/README.md."""
 
 import argparse
 import fcntl
