@@ -3,14 +3,21 @@ import { spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import * as actions from "@ditto/workflow/actions";
 import { stringify } from "smol-toml";
-import { type Address, createPublicClient, custom, encodeFunctionData, parseAbi } from "viem";
+import {
+  type Address,
+  createPublicClient,
+  custom,
+  encodeFunctionData,
+  parseAbi,
+  stringify as stringifyJson,
+} from "viem";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { anvil, directory, outcome, serve, stop, workflowJson } from "./support/commands";
+import { anvil, directory, outcome, serve, stop, workflow, workflowJson } from "./support/commands";
 import { connect } from "./support/devnet";
 import { type Request, failingEndpoint } from "./support/failures";
 import { unlimited } from "./support/limits";
 
-type Job = { id: string; account: Address };
+type Job = { id: string; account: Address; key: string };
 type Node = { command: string[]; authors?: string };
 type Assessment = { state: string; overdue?: boolean; reason?: { code: string } };
 type Case = {
@@ -77,6 +84,11 @@ const balance = `await ctx.chain(31337).readContract({ address: "${token}", abi:
 const ifFunded = script(`(${balance}) >= 5n ? ${payment} : []`);
 const overdue = { verdict: "overdue", alarm: /did not run/ };
 const unfunded = { verdict: "refused", withoutScript: "waiting", alarm: /lacks funds/ };
+const payments = { file: "staff.csv", token, decimals: 18 };
+const staff = {
+  "staff.csv": `address,amount\n${["2", "5", "6"].map((digit) => `0x${digit.repeat(40)},1\n`).join("")}`,
+};
+const daily = { triggers: always, interval: 86_400 };
 
 const CASES: Record<string, Case> = {
   "overdue event": { ...overdue, fields: { triggers: [{ event }], steps } },
@@ -104,8 +116,16 @@ const CASES: Record<string, Case> = {
     ...unfunded,
     withoutScript: "refused",
     tokens: 10n ** 18n,
-    fields: { triggers: later, payments: { file: "staff.csv", token, decimals: 18 } },
-    files: { "staff.csv": `address,amount\n${payee},1\n${watched},1\n` },
+    fields: { triggers: later, payments },
+    files: staff,
+  },
+  "payroll with an open row": {
+    ...unfunded,
+    withoutScript: "refused",
+    tokens: 2n * 10n ** 18n,
+    hasRun: true,
+    fields: { ...daily, payments },
+    files: staff,
   },
   "second step returns false": {
     verdict: "refused",
@@ -114,6 +134,8 @@ const CASES: Record<string, Case> = {
   },
   healthy: { verdict: "waiting", fields: { triggers: later, steps } },
 };
+/** Its funds are gone after one run. Only the tests of pausing and revoking look at it. */
+const paidToday: Case = { verdict: "waiting", tokens: 5n, hasRun: true, fields: { ...daily, steps } };
 const jobs: Record<string, Job> = {};
 
 async function publish(name: string, { fields, files, tokens = 100n }: Case) {
@@ -123,7 +145,7 @@ async function publish(name: string, { fields, files, tokens = 100n }: Case) {
     "workflow.toml": stringify(unlimited({ name, account, policy, ...fields, ...devnet.tables })),
     ...files,
   });
-  jobs[name] = { id: `${(await workflowJson(dir, "publish", "--key", key, "--yes")).workflow}`, account };
+  jobs[name] = { id: `${(await workflowJson(dir, "publish", "--key", key, "--yes")).workflow}`, account, key };
 }
 
 let beforeEvent: bigint;
@@ -134,7 +156,7 @@ beforeAll(async () => {
   await bank.setCode({ address: falseToken, bytecode: "0x36604414156012025f5260205ff3" });
   const running = nodes.map((node) => start(node));
   try {
-    for (const [name, one] of Object.entries(CASES).filter(([, one]) => one.hasRun)) {
+    for (const [name, one] of Object.entries({ ...CASES, paidToday }).filter(([, one]) => one.hasRun)) {
       await publish(name, one);
       const left = () =>
         bank.readContract({ address: token, abi, functionName: "balanceOf", args: [jobs[name].account] });
@@ -174,7 +196,7 @@ async function printed(...args: string[]) {
   const { code, stdout } = await command(...args, "--format", "json");
   const report = stdout && JSON.parse(stdout);
   const verdict = report ? nameOf((report.workflows?.[0] ?? report).assessment) : "error";
-  expect(code === 0, verdict).toBe(verdict === "waiting");
+  expect(code === 0, verdict).toBe(["waiting", "owed"].includes(verdict));
   return verdict;
 }
 
@@ -188,12 +210,11 @@ async function listed({ account }: Job) {
   );
 }
 
-/** The badge on a page. */
-async function badge({ account }: Job, path: string) {
+/** A page, or nothing if it is not available. */
+async function visit(account: Address, path: string) {
   const response = await fetch(`${operator.authors}/${path}`);
   const page = await response.text();
   expect(page, "errors may name the operator's private endpoint").not.toContain("internal error");
-  const label = /<mark[^>]*>(.*?)</.exec(page)?.[1];
   // An action that needs no transaction removes the account's pages from the cache.
   const action = {
     method: "POST",
@@ -205,7 +226,13 @@ async function badge({ account }: Job, path: string) {
     () => fetch(`${operator.authors}/action`, action),
   );
   expect(await result.json()).toEqual({ step: "done" });
-  return response.ok ? `${label}`.replace("active, health ", "") : "error";
+  return response.ok ? page : "";
+}
+
+/** The badge on a page. */
+async function badge({ account }: Job, path: string) {
+  const page = await visit(account, path);
+  return page ? `${/<mark[^>]*>(.*?)</.exec(page)?.[1]}`.replace("active, health ", "") : "error";
 }
 
 const VIEWS = {
@@ -229,6 +256,24 @@ function watcher({ id }: Job) {
   }
   return { state, check };
 }
+
+/** All that each view says, also about a workflow that has ended. */
+async function texts(job: Job) {
+  const { id, account } = job;
+  const words = async (...args: string[]) => (await command(...args)).stdout.replace(/\s+/g, " ");
+  await endpoint.mine();
+  return {
+    status: await words("status", id),
+    list: await words("list", "--all", "--account", account),
+    watch: (await watcher(job).check()).messages,
+    listWorkflows: stringifyJson(await actions.listWorkflows(bank, { network: devnet.network, account, all: true })),
+    "account page": await visit(account, `account/${account}`),
+    "workflow page": await visit(account, `workflow/${id}`),
+  };
+}
+
+const asOwner = ({ key }: Job, ...args: string[]) =>
+  workflow(".", ...args, "--network", devnet.file, "--key", key, "--yes");
 
 /** Its code, `symbol()` and `decimals()`. */
 const DESCRIBES_TOKEN = /eth_getCode|"0x95d89b41"|"0x313ce567"/;
@@ -257,6 +302,13 @@ describe.each(Object.entries(CASES))("%s", (name, one) => {
     );
     expect({ usual, wrong }).toEqual({ usual: expected, wrong: [] });
     if (!one.files) expect(failed).toBeGreaterThan(0);
+  });
+
+  test("the page counts it as running, and shows it in green, only if it is healthy", async () => {
+    const { account } = jobs[name];
+    const page = await visit(account, `account/${account}`);
+    expect(page).toContain(`<h1>${one.alarm ? 0 : 1} of 1 workflows`);
+    expect(page.includes('<mark class="good"')).toBe(!one.alarm);
   });
 
   test("watch announces no recovery, and no false alarm", async () => {
@@ -301,6 +353,53 @@ test("an overdue run advises `--operator` only without that flag", async () => {
     JSON.parse((await command("status", jobs["overdue event"].id, "--json", ...flags)).stdout).missed;
   expect(await missed()).toContain("--operator");
   expect(await missed("--operator", `${operator.authors}`)).toMatch(/the chain shows no reason\. Operators retry/);
+});
+
+test("every view names what a payroll lacks", async () => {
+  for (const [view, text] of Object.entries(await texts(jobs["payroll without funds"])))
+    expect.soft(text, view).toMatch(/list needs 3 \w+, and the account has only 1 /);
+});
+
+test("a payroll's open row is not blamed on its budget, and is still shown after revoking", async () => {
+  const job = jobs["payroll with an open row"];
+  const open = await texts(job);
+  for (const [view, text] of Object.entries(open)) {
+    expect.soft(text, view).toMatch(/open items need 1 \w+, and the account has only 0/);
+    expect.soft(text, view).not.toMatch(/budget (does not|is used)/);
+  }
+  for (const view of ["status", "workflow page"] as const)
+    expect.soft(open[view], view).toMatch(/2 executed, 1 open.*given up by \d{4}/);
+  await asOwner(job, "revoke", "--account", job.account);
+  for (const [view, text] of Object.entries(await texts(job))) expect.soft(text, view).toMatch(/\b1 open/);
+});
+
+test("no view promises a run of a paused or revoked workflow", async () => {
+  const job = jobs.paidToday;
+  const promise = /runs again|waits until|[Nn]ext:? +\d{4}|"next":\d/;
+  expect((await texts(job))["workflow page"]).toMatch(promise);
+  for (const args of [
+    ["pause", job.id],
+    ["revoke", "--account", job.account],
+  ]) {
+    await asOwner(job, ...args);
+    for (const [view, text] of Object.entries(await texts(job))) expect.soft(text, view).not.toMatch(promise);
+  }
+});
+
+test("a run that was missed during a pause is not overdue right after it", async () => {
+  const job = jobs["overdue schedule"];
+  for (const action of ["pause", "resume"]) await asOwner(job, action, job.id);
+  await endpoint.mine();
+  for (const [view, look] of Object.entries(VIEWS))
+    expect(await look(job), view).toBe(expectedIn(view, { verdict: "owed", fields: {} }));
+  expect(await watcher(job).check()).toEqual({ code: 0, messages: "" });
+});
+
+test("the page finds an account without workflows, by its owner and by its address", async () => {
+  const { client, account } = await devnet.user("views without workflows");
+  await endpoint.mine();
+  for (const address of [client.account.address, account])
+    expect(await visit(account, `account/${address}`)).toMatch(new RegExp(`${account}.*Top up.*Close account`, "is"));
 });
 
 test("a base fee above the cap is a refusal in every view", async () => {

@@ -65,7 +65,11 @@ export async function visit(device, key) {
   page.setDefaultTimeout(120_000);
   page.on("pageerror", (error) => errors.push(error));
   if (key) {
-    await page.exposeFunction("scripted", (call) => answer(wallet, call));
+    await page.exposeFunction("scripted", async (call) => {
+      // What the page says while the wallet asks for a confirmation.
+      if (call.method === "eth_sendTransaction") wallet.prompt = await page.locator("#notice").innerText();
+      return answer(wallet, call);
+    });
     await page.addInitScript(inject, device.isMobile);
   }
   await page.goto(site);

@@ -70,6 +70,7 @@ async function life(project, sign, device, owners) {
   await tab.shows("h2", project.account);
   await agree(tab, owners, "Resume");
   await tab.shows("mark", "active");
+  assert.match(tab.wallet.prompt, /missed during the pause, it is made now, and so is its payment/);
   await agree(tab, owners, "Pause");
   await tab.shows("mark", "paused");
   await tab.look(`paused-${workflow}`);
