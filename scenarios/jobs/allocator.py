@@ -1,11 +1,13 @@
 """One curated version allocates several MetaMorpho vaults: scenarios/jobs/README.md."""
 
 import json
+import subprocess
 import time
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from scenarios.chain import CHAIN_ID
 from scenarios.jobs.contracts import Token
 from scenarios.jobs.job import CONTRACT, DOLLAR, POLL_SECONDS, QUIET_SLOTS, Job, Owner
 from scenarios.jobs.morpho import TIMELOCK_SECONDS, Market, Morpho, contracts
@@ -53,6 +55,7 @@ class Allocator(Job):
         self.open_vaults()
         self.curator = self.new_owner("curator")
         self.curated = self.copy_manifest("workflow.toml", self.curator, self.sample)
+        self.name_the_network(self.curated / "workflow.toml")
         self.curator_address = self.curate()["curator"]
 
         self.first_follower = self.new_follower("small", self.small)
@@ -87,6 +90,19 @@ class Allocator(Job):
         changes |= {CONTRACT: vault, 'cron = "23 * * * *"': "every = 2"}
         return self.copy_example(owner, changes, manifest)
 
+    def name_the_network(self, manifest: Path) -> None:
+        """`curate` takes the network only from the manifest."""
+        addresses = self.network.settings()["chains"][str(CHAIN_ID)]["contracts"]
+        lines = [
+            "[network]",
+            f"genesis_seconds = {self.network.founding.slots.genesis}",
+            f"slot_seconds = {SLOT_SECONDS}",
+            f"[chains.{CHAIN_ID}]",
+            f'rpc = ["{self.network.chain.url}"]',
+            *(f'contracts.{name} = "{address}"' for name, address in addresses.items()),
+        ]
+        manifest.write_text("\n".join([manifest.read_text(), *lines, ""]))
+
     def new_follower(self, name: str, vault: str) -> Follower:
         owner = self.new_owner(name)
         project = self.copy_manifest("follower.toml", owner, vault)
@@ -104,11 +120,17 @@ class Allocator(Job):
         edit(mistaken.project / "workflow.toml", 'target = "$args.vault"', f'target = "{self.small}"')
         self.refused = [trusting, mistaken]
         for follower in self.refused:
-            require("refuse", self.breach(follower))
+            require("no rule allows reallocate", self.breach(follower))
             self.publish_project(follower.owner, follower.project)
 
     def curate(self, *flags: str) -> Any:
-        return self.json_command("curate", self.curated, "--key", self.curator.key, *flags)
+        result = self.try_to_curate("--json", *flags)
+        if result.returncode:
+            raise Failure(f"`workflow curate {' '.join(flags)}` failed:\n{result.stdout}{result.stderr}")
+        return json.loads(result.stdout)
+
+    def try_to_curate(self, *flags: str) -> subprocess.CompletedProcess[str]:
+        return self.network.workflow("curate", self.curated, "--key", self.curator.key, *flags)
 
     def breach(self, follower: Follower) -> str:
         report = json.loads(self.network.workflow("run", follower.project, "--network", self.network.file, "--json").stdout)
@@ -179,8 +201,7 @@ class Allocator(Job):
         self.expect_outcomes(report, "stops", "stops")
         require("The follower's own [policy]", report["followers"][0]["problems"][0])
         self.expect_outcomes(self.curate("--dry-run", "--max-trials", "1"), "stops", "unknown")
-        strict = ("--key", self.curator.key, "--yes", "--strict", "--network", self.network.file)
-        refusal = self.network.workflow("curate", self.curated, *strict)
+        refusal = self.try_to_curate("--yes", "--strict")
         require("this version would stop", refusal.returncode and refusal.stdout + refusal.stderr)
         for file, text in files.items():
             file.write_text(text)
