@@ -56,7 +56,8 @@ impl FollowedPolicy {
             (true, true) => Some(Refuser::Both),
             (true, false) => Some(Refuser::Curator),
             (false, true) => Some(Refuser::Follower),
-            (false, false) => None,
+            // A follower without rules accepts the curator's calls, but names no contract for a `per_follower` rule.
+            (false, false) => refuses(&self.in_force()).then_some(Refuser::Follower),
         }
     }
 
@@ -157,6 +158,13 @@ mod tests {
         let open = FollowedPolicy { follower: policy(&[], 4), ..listed };
         assert_eq!([2, 3].map(|target| refuser(&open, target, 4)), [None, Some(Refuser::Curator)]);
         assert_eq!(refuser(&open, 2, 5), Some(Refuser::Follower));
+    }
+
+    #[test]
+    fn a_follower_that_names_no_vault_causes_the_refusal() {
+        let mut followed = FollowedPolicy { curator: policy(&[[1, 1]], 5), follower: policy(&[], 5) };
+        followed.curator.rules[0].target = PER_FOLLOWER;
+        assert_eq!(refuser(&followed, 1, 5), Some(Refuser::Follower));
     }
 
     #[test]
