@@ -52,6 +52,9 @@ pub(crate) fn sentence(found: &Finding) -> String {
             date(due),
             counted(transfers, "transfer")
         ),
+        Finding::LeftOpen { due, items, .. } => {
+            format!("Its run of {} has {}.", date(due), counted(items, "open item"))
+        }
         Finding::GivenUp(ref loss) => loss_sentence(loss),
         Finding::ScriptNotRun { late_since: Some(_) } => {
             "Nothing has run since its last due time. This page cannot tell whether the script had anything to do."

@@ -54,6 +54,12 @@ pub(crate) enum Finding {
         advice: String,
     },
     GivenUp(Loss),
+    /// Its session was closed during a run, whose open items are given up at `until`.
+    LeftOpen {
+        due: u64,
+        items: usize,
+        until: u64,
+    },
     Congestion(String),
     /// Only the script could show whether the next run works, or whether one is owed since that time.
     ScriptNotRun {
@@ -136,6 +142,16 @@ impl Finding {
                 .with("count", items)
                 .command(Join::Semicolon, advice),
             Self::GivenUp(ref loss) => loss.diagnostic(),
+            Self::LeftOpen { due, items, until } => Code::NoSession
+                .warning(format!(
+                    "the run that was due at {} has {}. Unless it continues, they are given up at {}",
+                    date(due),
+                    counted(items, "open item"),
+                    date(until)
+                ))
+                .with("due", due)
+                .with("count", items)
+                .with("until", until),
             Self::Congestion(ref text) => Code::Congestion.warning(text),
             Self::ScriptNotRun { late_since: None } => {
                 Code::ScriptNotRun.note("its script was not run, so it is unknown whether a due run would fail")
@@ -173,7 +189,7 @@ impl Finding {
 
     /// Whether something was skipped, given up, or may not have been paid.
     pub(crate) fn is_loss(&self) -> bool {
-        matches!(self, Self::Skipped { .. } | Self::GivenUp(_) | Self::Unconfirmed { .. })
+        matches!(self, Self::Skipped { .. } | Self::GivenUp(_) | Self::LeftOpen { .. } | Self::Unconfirmed { .. })
     }
 
     /// Whether it says what the report could not find out.

@@ -4,12 +4,15 @@ use ditto_chain::RpcError;
 use ditto_evaluator::{Code, Diagnostic, Join, Severity};
 use ditto_workflow::policy::account;
 
+use super::failed_read::FailedRead;
 use crate::chain::cost;
 use crate::chain::inspect::WorkflowStatus;
+use crate::chain::items::{Ledger, Outcome};
 use crate::chain::network::Network;
 use crate::chain::permissions::Permissions;
+use crate::chain::read_error::rpc_cause;
 use crate::chain::session_id::SessionId;
-use crate::dry_run::payer::Payer;
+use crate::dry_run::payer::{self, Payer};
 use crate::model::payments::script;
 use crate::model::sentence::{self, Payments};
 use crate::model::state::State;
@@ -51,6 +54,25 @@ pub(super) async fn check_sheet(
     units.learn(&network.rpc, network.block.hash, vec![sheet.token]).await;
     let lack = Payer::new(network, status).shortfall(&payments, &units).await?;
     Ok(lack.map(|lack| Code::LacksFunds.error(format!("the list needs {lack}"))))
+}
+
+/// The same for the open rows of a run that has begun.
+pub(super) async fn check_open_rows(
+    network: &Network,
+    status: &WorkflowStatus,
+    code: &[u8],
+) -> Result<Option<Diagnostic>, FailedRead> {
+    if !script::is_generated(code) {
+        return Ok(None);
+    }
+    let ledger = Box::pin(Ledger::read(network, &status.found, 1)).await;
+    let ledger = ledger.map_err(|error| FailedRead::Request(rpc_cause(&error)))?;
+    let Some(run) = ledger.runs.iter().rfind(|run| run.first.is_some()) else { return Ok(None) };
+    let calls = Vec::from_iter(run.with(Outcome::Open).flat_map(|row| row.calls.clone()));
+    let Some(payments) = Payments::from_calls(&calls) else { return Ok(None) };
+    let units = payer::units(&network.rpc, network.block.hash, &payments).await;
+    let lack = Payer::new(network, status).shortfall(&payments, &units).await?;
+    Ok(lack.map(|lack| Code::LacksFunds.error(format!("the open items need {lack}"))))
 }
 
 /// Warns if today's budget does not cover the calls of a script's last run.

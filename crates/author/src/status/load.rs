@@ -189,9 +189,12 @@ impl<'a> Loader<'a> {
         })
     }
 
-    /// What the chain shows about the next run of a script. The rest of a run that has begun is known only to the script.
+    /// What the chain shows about the next run of a script. Of a run that has begun, it shows only a sheet's rest.
     async fn check_without_script(&mut self, code: &[u8], summary: &Summary) -> Result<(), FailedRead> {
         let Self { scope, status, .. } = *self;
+        if status.unfinished.is_some() && self.is_granted() {
+            self.facts.steps.findings.extend(funds::check_open_rows(scope.network, status, code).await?);
+        }
         if status.unfinished.is_some() || status.may_be_unfinished {
             return Ok(());
         }

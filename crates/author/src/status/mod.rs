@@ -137,6 +137,12 @@ impl Report {
         };
         self.losses = Box::pin(Losses::read(scope.network, &self.status, scope.decoder, search, latest)).await;
         self.findings.extend(self.losses.findings(self.status.found.id));
+        if self.status.state == State::Revoked
+            && let Some(run) = self.losses.progress.as_ref().filter(|run| run.open > 0)
+            && let Some(until) = run.deadline
+        {
+            self.findings.push(Finding::LeftOpen { due: run.due, items: run.open as usize, until });
+        }
     }
 
     /// Warns if default nodes refuse its transaction. Only a detailed view warns before the fee is that high.

@@ -37,6 +37,8 @@ pub(super) fn losses(report: &Report, name: &str, open: &mut Open) -> Vec<Notifi
     for found in report.findings.iter().filter(|_| status.state != State::Cancelled) {
         if matches!(found, Finding::Unconfirmed { .. }) {
             announce(&found.diagnostic().message, Kind::Failed, Code::Unconfirmed, format!("{name}: {found}"));
+        } else if let Finding::LeftOpen { due, .. } = found {
+            announce(&format!("revoked {due}"), Kind::Missed, found.code(), format!("{name} is revoked, and {found}"));
         }
     }
     for run in losses.ledger.runs.iter().filter(|_| status.state == State::Paused) {
