@@ -48,9 +48,7 @@ def shared_version(root: Path) -> str:
     version: str = tomllib.loads((root / "Cargo.toml").read_text())["workspace"]["package"]["version"]
     npm_version = json.loads((root / NPM_MANIFEST).read_text())["version"]
     if npm_version != version:
-        raise ReleaseError(
-            f"Cargo.toml has version {version}, but {NPM_MANIFEST} has {npm_version}; see packaging/README.md"
-        )
+        raise ReleaseError(f"Cargo.toml has version {version}, but {NPM_MANIFEST} has {npm_version}; see packaging/README.md")
     return version
 
 

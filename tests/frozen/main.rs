@@ -20,6 +20,7 @@ const EXEMPT: &[&str] = &[
     "CallEach",
     "CallMeter",
     "CallSequence",
+    "CallsInOrder",
     "DryRun",
     "ItemMeter",
     "RegistryScan",

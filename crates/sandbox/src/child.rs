@@ -138,7 +138,7 @@ impl Port for Wire {
     fn read(&mut self, chain_id: u64, method: &str, params: &str) {
         let limit = self.limits.request_bytes(method);
         if method.len() + params.len() > limit {
-            let message = format!("a read's parameters exceed {limit} bytes: read less at once");
+            let message = format!("a read's parameters exceed {limit} bytes");
             self.end(Outcome::BadOutput { message });
         }
         self.asked += 1;

@@ -93,6 +93,12 @@ async fn a_thousand_positions_are_one_read() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn thousands_of_results_fit_the_memory() {
+    let report = run("ctx.log(brief(await chain.multicall({ contracts: times(7000, view(4)) })));").await;
+    assert_eq!(report.logs, ["7000×0"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_call_has_its_own_gas_whatever_the_others_do() {
     let report = run("
         const contracts = [view(1), view(800000), write(1), view(5), view(2000000), write(2), view(400000), view(3)];
@@ -125,7 +131,11 @@ async fn a_simulation_runs_from_the_account_with_its_ether() {
         ctx.log(await chain.estimateContractGas(view(1000)) / 1000n, await refusal(chain.estimateGas({ to: market })));")
     .await;
     let reverted = "CallReverted: the call reverted: no data";
-    let expected = ["1×1 1×2 1×failed 1×2 1×42 26n".to_owned(), format!("true {reverted}"), format!("52n {reverted}")];
+    let expected = [
+        "1×1 1×2 1×failed 1×2 1×42 26n".to_owned(),
+        format!("true {reverted}. Its sender may have less ether than its `value`"),
+        format!("52n {reverted}"),
+    ];
     assert_eq!(report.logs, expected);
 }
 

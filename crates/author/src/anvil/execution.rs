@@ -172,6 +172,9 @@ impl Test<'_> {
         let feeds = &self.options.feeds;
         let due = DueRun { project, network: &network, found: &found, slot: *slot, owed: &owed, feeds };
         let evaluated = due.evaluate::<ScriptRunner>(notes).await?;
+        if let Some(mistake) = crate::lint::distance::check(evaluated.run.report.rounds) {
+            anyhow::bail!("{mistake}");
+        }
         self.report.logs.extend_from_slice(&evaluated.run.report.logs);
         match &evaluated.evaluation {
             Evaluation::Operation(built) => {

@@ -124,6 +124,11 @@ pub(crate) fn explain(outcome: &Outcome, facts: &Facts<'_>) -> Option<Explanatio
             None,
             "Keep only what later runs need: numbers, bigints, strings, booleans, arrays and plain objects.".into(),
         ),
+        Outcome::BadOutput { message } if message.starts_with("a read's") => (
+            format!("A read is too large: {message}"),
+            None,
+            "Divide its calls into several reads, and start them together with `Promise.all`.".into(),
+        ),
         Outcome::BadOutput { message } => (
             format!("The value that `run` returned is not a list of calls: {message}"),
             None,

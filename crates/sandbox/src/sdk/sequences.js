@@ -24,7 +24,7 @@ const BYTE_GAS = 16n;
 const LIMITS = {
   gas: "the calls need more than about 1,400 million gas together. Read fewer in one run, or use a cheaper function",
   state:
-    "the calls that may change state need more than 12 million gas, or 128 KiB. Declare those that change nothing as `view` in the ABI, or make independent calls in several reads",
+    "the calls that may change state need more than 12 million gas, or 128 KiB. Make independent calls in several reads. In a multicall, declare those that change nothing as `view` in the ABI",
   size: "the calls return too much data: 2 MB fit a multicall, and 500 kB a simulation or one call. Divide them into several reads",
   chain: "only the workflow's target chain has this cost",
 };
@@ -133,11 +133,12 @@ async function simulate(ask, options, calls, caller, place, origin) {
     block: placeOf(options, caller),
     calls: calls.map((call, index) => simulated(call, `${caller}: calls[${index}]`)),
   });
-  return returned.map(([success, data, gas], index) => ({
-    ...decoded(calls[index], options.account, success, data),
-    data,
-    gasUsed: BigInt(gas),
-  }));
+  return returned.map(([success, data, gas], index) => {
+    const one = decoded(calls[index], options.account, success, data);
+    if (one.status === "failure" && data === "0x" && calls[index].value)
+      one.error.message += ". Its sender may have less ether than its `value`";
+    return { ...one, data, gasUsed: BigInt(gas) };
+  });
 }
 
 /** @param {Ask} ask @param {Options} options */

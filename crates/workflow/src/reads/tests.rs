@@ -10,6 +10,8 @@ use futures::future::BoxFuture;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
+use ditto_sandbox_api::{ReadReply, ReadRequest, Reads};
+
 use super::*;
 
 /// Computes balances by a rule, so that tests can check them; fails the first time for some accounts.
@@ -202,9 +204,12 @@ async fn reads_outside_a_runs_scope_fail() {
     let stack = stack(HashSet::new(), &ReadsConfig::default());
     let reads = stack.cache.slot(1, &[pin(1)]);
     assert_eq!(reads.read(2, balance(1)).await, ReadAnswer::Failed, "the chain has no pin");
+    let reader = Reader::new(Arc::new(reads), Default::default());
     for (method, params) in [("eth_sendRawTransaction", "[\"0x\"]"), ("eth_call", "[]"), ("eth_getBalance", "{")] {
         let request = ReadRequest { chain_id: 1, method: method.into(), params: params.into() };
-        assert_eq!(reads.answer(request).await, ReadAnswer::Failed, "{method}");
+        let (sender, answer) = tokio::sync::oneshot::channel();
+        reader.read(request, ReadReply::new(move |answer| sender.send(answer).unwrap()));
+        assert_eq!(answer.await.unwrap(), ReadAnswer::Failed, "{method}");
     }
     let unknown = stack.cache.slot(1, &[Pin { chain_id: 9, ..pin(1) }]);
     assert_eq!(unknown.read(9, balance(1)).await, ReadAnswer::Failed, "the chain is not configured");

@@ -50,7 +50,8 @@ async fn follower() -> Project {
 /// Announces a version that mints, and whose policy allows one function of the token.
 async fn announce(project: &Project, curator: &Value, allowed: &str) {
     let data = Bytes::from(mintCall { to: PAYEE, amount: U256::ONE }.abi_encode());
-    let code = Bytes::from(format!("export default {{ run: () => [{{ to: '{TOKEN}', data: '{data}' }}] }};\n"));
+    let code =
+        Bytes::from(format!("export default {{ run: () => [{{ to: '{TOKEN}', data: '{data}' }}] }};\n").into_bytes());
     let rule = Rule { target: TOKEN, selector: FixedBytes::from_slice(&keccak256(allowed)[..4]), maxValue: U256::ZERO };
     let policy = Policy { rules: vec![rule], maxValuePerOp: U256::ZERO, maxCallGas: 500_000, maxFeePerGas: u128::MAX };
     let policy = Bytes::from(policy.abi_encode());

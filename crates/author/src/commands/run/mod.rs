@@ -58,5 +58,6 @@ pub(crate) async fn run(options: RunOptions) -> anyhow::Result<bool> {
         show::run(&project, &run);
     }
     // A run that is accepted may still reach a limit, or revert later.
-    Ok(run.is_accepted() && !run.has_warning(Code::RunLimit) && !run.checked.has_short_deadline)
+    let reaches_limit = run.has_warning(Code::RunLimit) || run.has_warning(Code::TooManyRounds);
+    Ok(run.is_accepted() && !reaches_limit && !run.checked.has_short_deadline)
 }
