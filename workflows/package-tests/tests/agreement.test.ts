@@ -10,6 +10,7 @@ import { unlimited } from "./support/limits";
 
 const [payee, other, token, sixDecimals] = ["2", "3", "4", "6"].map((digit) => `0x${digit.repeat(40)}` as const);
 const TRANSFER = "transfer(address to, uint256 amount)";
+const RETURNS_SIX = "0x600660005260206000f3";
 const policy = (entry: object = {}, more = {}) => ({
   policy: { max_fee_per_gas: "100 gwei", allow: [{ target: token, call: TRANSFER, ...entry }], ...more },
 });
@@ -60,7 +61,7 @@ beforeAll(async () => {
     address: token,
     bytecode: (await user.client.getCode({ address: contractAddress as `0x${string}` })) as `0x${string}`,
   });
-  await user.client.setCode({ address: sixDecimals, bytecode: "0x600660005260206000f3" });
+  await user.client.setCode({ address: sixDecimals, bytecode: RETURNS_SIX });
   await user.client.writeContractSync({
     address: token,
     abi: demo.abi,
@@ -209,7 +210,8 @@ test.each([
     "publish",
     "--dry-run",
     "--accept",
-    RISKS.join(),
+    // The endpoint for chain 10 is on another chain, which prevents the dry run.
+    [...RISKS, ...(mistake === "chain" ? ["check_failed"] : [])].join(),
   );
   expect(found(warnings)).toEqual(found(plan.warnings));
 });
@@ -453,7 +455,7 @@ test("a plan names the arguments that the chain fixes", async () => {
     steps,
     ...policy({}, { allow: [payee, other].map((to) => ({ target: token, call: TRANSFER, where: { to } })) }),
   });
-  const { permits } = await actions.preparePublish(user.client, { network: devnet.network, manifest: two });
+  const { permits } = await actions.preparePublish(user.client, { network: devnet.network, manifest: two, accept });
   expect(permits.slice(1, 3)).toEqual([
     expect.stringContaining(`${payee}: at most 4 `),
     expect.stringContaining(`${other}: at most 7 `),
@@ -463,7 +465,7 @@ test("a plan names the arguments that the chain fixes", async () => {
     steps,
     ...policy({}, { allow: [{ target: token, call: TRANSFER }], enforce_on_chain: false }),
   });
-  const unlimited = await actions.preparePublish(user.client, { network: devnet.network, manifest: open });
+  const unlimited = await actions.preparePublish(user.client, { network: devnet.network, manifest: open, accept });
   expect(unlimited.permits).toContain(`Operators may send tokens (${token}) to anybody: any amount.`);
 });
 
@@ -499,6 +501,7 @@ test("a condition that has held for minutes without a run is overdue in every vi
   // Returns its first storage slot.
   const flag = `0x${"8".repeat(40)}` as const;
   await client.setCode({ address: flag, bytecode: "0x60005460005260206000f3" });
+  await client.setCode({ address: sixDecimals, bytecode: RETURNS_SIX });
   const triggers = [{ onchain: { ...onchain, target: flag } }];
   const manifest = {
     ...manifestOf({ account, triggers, interval: 3600, ...calls(sixDecimals, "harvest()", []) }),

@@ -1,5 +1,5 @@
 // `runOnAnvil` and `workflow test`, judged by balances.
-import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, symlinkSync, unlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
@@ -18,7 +18,7 @@ import {
   walletActions,
 } from "viem";
 import { foundry } from "viem/chains";
-import { beforeAll, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { anvil, directory, exec, root, serve, workflow, workflowJson } from "./support/commands";
 import { connect } from "./support/devnet";
 
@@ -40,6 +40,8 @@ beforeAll(async () => {
   writeFileSync(`${example}/vitest.config.js`, "export default {};");
   await exec(example, "env", ...tools, "forge", "build");
 });
+// Another `npm install` would follow the link, and remove the repository's package.
+afterAll(() => unlinkSync("node_modules/@account-abstraction"));
 
 function project(manifest: object, code?: string) {
   const toml = stringify({ name: "tested", target_chain: 31337, triggers: [{ every: 1 }], policy, ...manifest });
@@ -288,11 +290,12 @@ test("a real network pays a list as the test does", async () => {
   const devnet = await connect();
   const { client: real, account, key } = await devnet.user("tested on anvil");
   const allow = payees.map((target) => ({ target, max_value: "1 ether" }));
+  const limits = { ...policy, allow, max_fees_per_day: "5 ether", max_value_per_day: "5 ether" };
   const code = script(
     "return { items: ctx.args.payees.map((to, index) => ({ key: to, calls: [{ to, value: BigInt(index + 1) }] })) };",
   );
   const dir = project(
-    { ...devnet.tables, account, count: 1, on_failure: "skip", args: { payees }, policy: { ...policy, allow } },
+    { ...devnet.tables, account, count: 1, on_failure: "skip", args: { payees }, policy: limits },
     code,
   );
   const { client, run, balance } = await start();

@@ -337,6 +337,8 @@ test("successes leave out reverts, however long ago they were", async () => {
     if (method === "eth_getLogs" && `${first.address}`.toLowerCase() === network.entryPoint.toLowerCase()) return logs;
     if (method === "eth_getTransactionByHash")
       return {
+        hash: first,
+        from: zeroAddress,
         input: concat([
           toHex(BigInt(account), { size: 32 }),
           first,

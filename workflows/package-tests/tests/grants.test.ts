@@ -93,6 +93,7 @@ test("every view shows what is left of a grant, and that it was revoked", async 
     "The account pays for the gas: at most 100 gwei a unit, and at most 1.5 ether a day.",
     "This holds until you cancel the workflow.",
     "The first run is due at ….",
+    "It has 2 runs left.",
   ]);
   const late = { ...parameters, manifest: paying(account, to, grant, { valid_after: 4_000_000_001 }) };
   expect((await actions.preparePublish(client, late)).warnings.join()).toContain("before the first run");

@@ -131,11 +131,16 @@ test("events that cannot be searched are unknown, and those that were found coun
   const oldest = Number((await client.getBlock()).number) - 10;
   const recent = endpoint((method, filter) => noLogs(method) && Number(filter.fromBlock) < oldest);
   const unknown = expect.stringContaining("unknown which events wait");
+  /** Without old logs, the search for expired events may be incomplete too. */
+  async function listRecent() {
+    const { failing, hindrances } = await list(recent);
+    return { failing, hindrances: hindrances.filter((text) => !text.includes("gave up is not fully known")) };
+  }
   expect(await list(client)).toMatchObject({ failing: false, hindrances: [] });
-  expect(await list(recent)).toMatchObject({ failing: false, hindrances: [unknown] });
+  expect(await listRecent()).toEqual({ failing: false, hindrances: [unknown] });
   await client.waitForTransactionReceipt({ hash: await client.sendTransaction({ to: address }) });
   await wait(3_600);
-  expect(await list(recent)).toMatchObject({ failing: true, hindrances: [expect.stringContaining("did not run")] });
+  expect(await listRecent()).toEqual({ failing: true, hindrances: [expect.stringContaining("did not run")] });
 });
 
 test("an edit cannot restart a list whose progress is unknown", async () => {

@@ -352,7 +352,10 @@ test("an overdue run advises `--operator` only without that flag", async () => {
   const missed = async (...flags: string[]) =>
     JSON.parse((await command("status", jobs["overdue event"].id, "--json", ...flags)).stdout).missed;
   expect(await missed()).toContain("--operator");
-  expect(await missed("--operator", `${operator.authors}`)).toMatch(/the chain shows no reason\. Operators retry/);
+  // This operator lacks its operator set.
+  const explained = await missed("--operator", `${operator.authors}`);
+  expect(explained).toMatch(/did not run: the operator is not ready.*\. Operators retry/);
+  expect(explained).not.toContain("--operator");
 });
 
 test("every view names what a payroll lacks", async () => {
