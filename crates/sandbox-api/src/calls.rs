@@ -13,9 +13,9 @@ use alloy::primitives::{Address, Bytes, U64, U256};
 use serde::{Deserialize, Serialize};
 
 use crate::job::ReadRequest;
+pub use crate::limits::MULTICALL;
 use crate::read::ReadError;
 
-pub const MULTICALL: &str = "ditto_multicall";
 pub const SIMULATE: &str = "ditto_simulateCalls";
 pub const MAX_COST: &str = "ditto_estimateMaxCost";
 

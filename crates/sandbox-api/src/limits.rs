@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::calls::MULTICALL;
+/// The method of a `multicall`, which has higher limits than other reads.
+pub const MULTICALL: &str = "ditto_multicall";
 
 /// Limits of one run. `SandboxConfig::limits` has the maximum values: a job may request less, never more. Only
 /// the wall clock has a separate maximum (`SandboxConfig::longest_wall_ms`), see [`Limits::times`].

@@ -47,7 +47,7 @@ fn answer(request: &ReadRequest) -> ReadAnswer {
         Ok(Read::Code { .. }) => "\"0x\"".into(),
         Ok(Read::StorageAt { slot, .. }) => format!("\"{slot:#066x}\""),
         // These tests make no other requests.
-        Ok(Read::CallFrom { .. } | Read::Past { .. }) | Err(_) => return ReadAnswer::Failed,
+        Ok(Read::CallFrom { .. } | Read::CallWith { .. } | Read::Past { .. }) | Err(_) => return ReadAnswer::Failed,
     };
     ReadAnswer::Ok(json)
 }
