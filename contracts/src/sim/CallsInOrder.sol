@@ -21,8 +21,9 @@ contract CallsInOrder {
         _passOn();
     }
 
-    /// @notice Gives each call the rest of `gasForAll`. Stops after one that leaves less than an eighth of its gas, or whose
-    ///         data does not fit, because it may end differently at the start of another request.
+    /// @notice Gives each call the rest of `gasForAll`, while that is at least an eighth of it. Stops after a call that leaves
+    ///         less than an eighth of its gas, fails with less than half, or whose data does not fit, because it may end
+    ///         differently at the start of another request.
     /// @param calls for each: target (20 bytes), value (32), length (4), data
     /// @dev Returns without ABI encoding, for each: flags (1 byte), gas used (4), length (4), data. The flags are 1 for
     ///      success, 2 for little gas left, and 4 for data that was left out.
@@ -41,7 +42,7 @@ contract CallsInOrder {
                 let length := shr(224, calldataload(add(next, 52)))
                 calldatacopy(out, add(next, 56), length)
                 let before := gas()
-                if iszero(gt(before, floor)) { break }
+                if lt(before, add(floor, shr(3, gasForAll))) { break }
                 let given := sub(before, floor)
                 let flags := call(given, shr(96, calldataload(next)), calldataload(add(next, 20)), out, length, 0, 0)
                 next := add(next, add(56, length))
@@ -49,7 +50,9 @@ contract CallsInOrder {
                 // Under Glamsterdam, clearing storage returns gas.
                 let left := gas()
                 let used := mul(gt(before, left), sub(before, left))
-                if gt(used, sub(given, shr(3, given))) { flags := or(flags, 2) }
+                let spare := shr(1, given)
+                if flags { spare := shr(3, given) }
+                if gt(used, sub(given, spare)) { flags := or(flags, 2) }
                 length := returndatasize()
                 if gt(add(out, length), MAX_OUTPUT) {
                     flags := or(flags, 4)

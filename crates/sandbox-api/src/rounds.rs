@@ -9,12 +9,19 @@ pub struct Rounds(Vec<u32>);
 
 impl Rounds {
     /// Adds a read that the run requested after it had consumed this many answers. Those of `earlier` are cached.
-    pub fn add<'a>(&mut self, read: &ReadRequest, consumed: usize, mut earlier: impl Iterator<Item = &'a ReadRequest>) {
+    pub fn add<'a>(
+        &mut self,
+        read: &ReadRequest,
+        consumed: usize,
+        earlier: impl Iterator<Item = &'a ReadRequest> + Clone,
+    ) {
         let waited = self.0.iter().take(consumed).max().copied().unwrap_or_default();
-        let own = if read.method == "eth_blockNumber" || earlier.any(|other| other == read) {
+        let own = if read.method == "eth_blockNumber" || earlier.clone().any(|other| other == read) {
             0
-        } else if Purpose::from_method(&read.method).is_some() {
-            // The sender's code comes first.
+        } else if Purpose::from_method(&read.method).is_some()
+            && earlier.clone().all(|other| other.method != read.method)
+        {
+            // The sender's code is read first, once.
             2
         } else {
             1

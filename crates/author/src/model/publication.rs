@@ -196,11 +196,19 @@ pub(crate) fn policy(manifest: &Manifest) -> Result<Policy, ManifestError> {
 /// As [`policy`].
 pub(crate) fn curated_policy(manifest: &Manifest) -> Result<Policy, ManifestError> {
     let mut policy = policy(manifest)?;
+    let mut functions = Vec::new();
     for allow in manifest.policy.allow.iter().filter(|allow| allow.per_follower) {
-        let is_named = |rule: &&mut Rule| rule.target == allow.target && selector(allow) == Ok(rule.selector);
+        let function = selector(allow);
+        if functions.contains(&function) {
+            let problem =
+                "two entries with `per_follower` allow the same function: one serves all of a follower's contracts";
+            return Err(ManifestError::new("policy.allow", problem));
+        }
+        let is_named = |rule: &&mut Rule| rule.target == allow.target && function == Ok(rule.selector);
         for rule in policy.rules.iter_mut().filter(is_named) {
             rule.target = PER_FOLLOWER;
         }
+        functions.push(function);
     }
     Ok(policy)
 }

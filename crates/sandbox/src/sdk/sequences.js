@@ -22,7 +22,7 @@ const TRANSACTION_GAS = 21_000n;
 const BYTE_GAS = 16n;
 /** @type {Record<string, string>} */
 const LIMITS = {
-  gas: "the calls need more than about 1,400 million gas together. Read fewer in one run, or use a cheaper function",
+  gas: "the calls need more than about 1,200 million gas together. Read fewer in one run, or use a cheaper function",
   state:
     "the calls that may change state need more than 12 million gas, or 128 KiB. Make independent calls in several reads. In a multicall, declare those that change nothing as `view` in the ABI",
   size: "the calls return too much data: 2 MB fit a multicall, and 500 kB a simulation or one call. Divide them into several reads",

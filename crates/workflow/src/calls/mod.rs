@@ -7,7 +7,7 @@ mod cost;
 mod page;
 mod paging;
 
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use alloy::primitives::{Bytes, U256};
 use alloy::sol_types::SolValue;
@@ -37,6 +37,7 @@ pub trait Source {
 pub struct RunCalls {
     terms: RunTerms,
     further_pages: AtomicUsize,
+    has_ended: AtomicBool,
 }
 
 /// Why calls have no results.
@@ -57,7 +58,12 @@ enum Unanswered {
 impl RunCalls {
     #[must_use]
     pub fn new(terms: RunTerms) -> Self {
-        Self { terms, further_pages: AtomicUsize::new(0) }
+        Self { terms, further_pages: AtomicUsize::new(0), has_ended: AtomicBool::new(false) }
+    }
+
+    /// The run has ended, so its reads make no further requests.
+    pub fn end(&self) {
+        self.has_ended.store(true, Ordering::Relaxed);
     }
 
     /// Answers any read of the run. `source` reads the request's chain.
@@ -114,6 +120,9 @@ impl RunCalls {
 
     /// Counts requests against the run's limit.
     fn spend(&self, pages: usize) -> Result<(), Unanswered> {
+        if self.has_ended.load(Ordering::Relaxed) {
+            return Err(Unanswered::Failed);
+        }
         if self.further_pages.fetch_add(pages, Ordering::Relaxed) + pages <= MAX_FURTHER_PAGES {
             return Ok(());
         }

@@ -14,7 +14,7 @@ use futures::future::join_all;
 use super::page::{self, FULL_GAS, Gas, Returned, USUAL_GAS};
 use super::{RESULT_BYTES, RunCalls, Source, Unanswered, result_of};
 
-/// Most requests of one read. They hold about 1,400 million gas.
+/// Most requests of one read. They hold about 1,200 million gas.
 const MAX_PAGES: usize = 64;
 /// The rest of the calls is divided into about this many requests at a time.
 const PAGES_AT_ONCE: usize = 16;
@@ -73,7 +73,9 @@ impl Progress<'_> {
         }
         let request = page::request(self.calls, page.iter().copied(), &self.sender_code, gas);
         let answer: Bytes = result_of(source, at_block(self.calls, request)).await?;
-        let mut results = page::results(&answer).filter(|all| all.len() <= page.len()).ok_or(Unanswered::Failed)?;
+        // Without any result, the node has not run the contract.
+        let is_plausible = |results: &Vec<Returned>| (1..=page.len()).contains(&results.len());
+        let mut results = page::results(&answer).filter(is_plausible).ok_or(Unanswered::Failed)?;
         let repeated_gas: u64 = results.drain(..repeated.min(results.len())).map(|one| one.gas).sum();
         let had_most_gas = results.len() == 1 && gas == FULL_GAS && repeated_gas <= MAX_REPEATED_GAS;
         if had_most_gas && results.iter().any(|only| only.is_too_long) {

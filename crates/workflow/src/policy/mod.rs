@@ -10,6 +10,8 @@
 
 pub mod account;
 
+use std::collections::BTreeSet;
+
 use alloy::primitives::{Address, FixedBytes, U256, address};
 use alloy::sol;
 use alloy::sol_types::{SolCall, SolValue};
@@ -136,7 +138,10 @@ impl Policy {
             let lower = |own: &&Rule| Rule { target: own.target, maxValue: rule.maxValue.min(own.maxValue), ..*rule };
             calls.iter().filter(same).map(lower).collect()
         };
-        let rules = self.rules.iter().filter(|rule| !rule.names_paymaster()).flat_map(narrowed);
+        // Only the first rule for a call counts, and repeated ones would multiply the follower's.
+        let mut seen = BTreeSet::new();
+        let counts = |rule: &&Rule| !rule.names_paymaster() && seen.insert((rule.target, rule.selector));
+        let rules = self.rules.iter().filter(counts).flat_map(narrowed);
         Self {
             rules: rules.chain(paymasters.into_iter().cloned()).collect(),
             maxValuePerOp: self.maxValuePerOp.min(outer.maxValuePerOp),

@@ -251,9 +251,9 @@ fn answer_size(answer: &ReadAnswer) -> usize {
 /// numbers change with every slot, and long untrusted call data should not use memory for four slots.
 fn recurs(read: &Read) -> bool {
     match read {
-        Read::Call { data, .. } | Read::CallFrom { data, .. } | Read::CallWith { data, .. } => {
-            data.len() <= MAX_PREFETCH_BYTES
-        }
+        Read::Call { .. } | Read::CallFrom { .. } => read_size(read) <= MAX_PREFETCH_BYTES,
+        // Multicall3's code takes half of this.
+        Read::CallWith { .. } => read_size(read) <= 2 * MAX_PREFETCH_BYTES,
         Read::Balance { .. } | Read::Code { .. } | Read::StorageAt { .. } => true,
         Read::Past { .. } | Read::BlockNumber | Read::Block { .. } | Read::Logs { .. } => false,
     }

@@ -40,6 +40,12 @@ impl Reader {
     }
 }
 
+impl Drop for Reader {
+    fn drop(&mut self) {
+        self.calls.end();
+    }
+}
+
 impl Reads for Reader {
     fn read(&self, request: ReadRequest, reply: ReadReply) {
         let reads = self.reads.clone();
