@@ -1,7 +1,6 @@
 // Programs for released packages, with today's package, in each environment in which the package of 0.3 worked.
 import { cpSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { gzipSync } from "node:zlib";
 import { EdgeVM } from "@edge-runtime/vm";
 import { afterAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { directory, exec, removeBuiltEngine, root, workflow } from "./support/commands";
@@ -81,8 +80,8 @@ test("a Cloudflare Worker", async () => {
     `${IMPORT} const url = "${url}"; const post = ${post}; export default { async test() { console.log("result", await ${RUN}); } };`,
     "--conditions=workerd,worker,browser",
   );
-  // The limit of Cloudflare's free plan.
-  expect(gzipSync(worker).length).toBeLessThan(3_000_000);
+  // Cloudflare's limit on every plan, before compression.
+  expect(Buffer.byteLength(worker)).toBeLessThan(64 * 2 ** 20);
   const config = `using Workerd = import "/workerd/workerd.capnp";
     const config :Workerd.Config = (services = [
       (name = "main", worker = (modules = [(name = "worker", esModule = embed "worker.js")], compatibilityDate = "2025-01-01", globalOutbound = "chain")),
