@@ -21,7 +21,7 @@ pub fn trace(state_dir: &Path, workflow: u64, slot: Option<Slot>) -> io::Result<
     for path in files(&directory(state_dir))? {
         // The writer may delete the oldest file during the read.
         let Ok(file) = File::open(&path) else { continue };
-        read(file, |line| {
+        read(file, workflow, |line| {
             let wanted = match slot {
                 Some(slot) => line.occurrence() == Occurrence { workflow, slot },
                 None => line.workflow == workflow && found.first().is_none_or(|first| line.slot >= first.slot),
@@ -44,8 +44,10 @@ pub fn is_ended(lines: &[Line]) -> bool {
     lines.iter().any(|line| Some(line.attempt) == latest && line.event.is_end())
 }
 
-/// Reads all complete lines; skips one that a crash cut off.
-fn read(file: File, mut take: impl FnMut(Line)) -> io::Result<()> {
+/// Reads the complete lines that name a workflow; skips one that a crash cut off.
+fn read(file: File, workflow: u64, mut take: impl FnMut(Line)) -> io::Result<()> {
+    // Searching a line is much faster than parsing it.
+    let name = format!("\"workflow\":{workflow},");
     let mut reader = BufReader::new(file);
     let mut bytes = Vec::new();
     loop {
@@ -53,7 +55,10 @@ fn read(file: File, mut take: impl FnMut(Line)) -> io::Result<()> {
         if io::Read::take(&mut reader, MAX_LINE).read_until(b'\n', &mut bytes)? == 0 {
             return Ok(());
         }
-        if let Ok(line) = serde_json::from_slice(&bytes) {
+        if let Ok(text) = str::from_utf8(&bytes)
+            && text.contains(&name)
+            && let Ok(line) = serde_json::from_str(text)
+        {
             take(line);
         }
     }
