@@ -13,39 +13,54 @@ const QUORUMS: [&str; 6] =
     ["40,40,40,0", "40,120,120,0", "40,400,400,0", "40,400,40,0", "40,40,120,120", "40,40,120,120,400,0,0"];
 /// The first operator's endpoint is far away.
 const REMOTE: &str = "--first-remote 200";
-/// The share of the needed operator's rate that a quorum must reach, and the share if that operator is remote or limited.
-const TARGET: f64 = 0.9;
-const REMOTE_TARGET: f64 = 0.85;
+/// The percentage of the needed operator's rate that a quorum must reach, and that if this operator is remote or limited.
+const TARGET: u64 = 90;
+const REMOTE_TARGET: u64 = 85;
 /// A steady load is measured after its first quarter. On a rollup, an overloaded quorum's operations take ten slots.
 const STEADY_SLOTS: usize = 48;
+
+/// In whole numbers, so that ten slots instead of nine are exactly 90%.
+#[derive(Clone, Copy, Debug)]
+struct Rate {
+    runs: u64,
+    slots: u64,
+}
+
+impl Rate {
+    /// Rounded down.
+    fn percent_of(self, other: Self) -> u64 {
+        100 * self.runs * other.slots / (self.slots * other.runs)
+    }
+}
 
 fn figures(workflows: u64, speeds: &str, flags: &str) -> Value {
     let line = format!("{workflows} --speeds {speeds} {flags}");
     burst(&line.split_whitespace().collect::<Vec<_>>())
 }
 
-/// The executions in a slot, until a burst's last one.
-fn burst_rate(speeds: &str, flags: &str) -> f64 {
-    240.0 / figures(240, speeds, flags)["slots"].as_f64().unwrap()
+/// The rate until a burst's last execution.
+fn burst_rate(speeds: &str, flags: &str) -> Rate {
+    let runs = 240;
+    Rate { runs, slots: figures(runs, speeds, flags)["slots"].as_u64().unwrap() }
 }
 
-fn steady_rate(workflows: u64, speeds: &str, flags: &str) -> f64 {
+fn steady_rate(workflows: u64, speeds: &str, flags: &str) -> Rate {
     let figures = figures(workflows, speeds, &format!("{flags} --steady {STEADY_SLOTS}"));
-    let included: Vec<f64> = serde_json::from_value(figures["by_inclusion"].clone()).unwrap();
+    let included: Vec<u64> = serde_json::from_value(figures["by_inclusion"].clone()).unwrap();
     let measured = &included[STEADY_SLOTS / 4..STEADY_SLOTS];
-    measured.iter().sum::<f64>() / measured.len() as f64
+    Rate { runs: measured.iter().sum(), slots: measured.len() as u64 }
 }
 
 /// Returns the quorums that reach less than their target.
-fn too_slow(quorums: &[&str], flags: &str, rate: impl Fn(&str, &str) -> f64) -> Vec<String> {
+fn too_slow(quorums: &[&str], flags: &str, rate: impl Fn(&str, &str) -> Rate) -> Vec<String> {
     let alone = rate("40", flags);
     let target = if flags.contains(REMOTE) { REMOTE_TARGET } else { TARGET };
     let mut missed = Vec::new();
     for speeds in quorums {
-        let share = rate(speeds, flags) / alone;
-        let line = format!("{speeds} {flags}: {:.0}% of {alone:.1}", share * 100.0);
+        let percent = rate(speeds, flags).percent_of(alone);
+        let line = format!("{speeds} {flags}: {percent}% of {alone:?}");
         println!("{line}");
-        if share < target {
+        if percent < target {
             missed.push(line);
         }
     }
@@ -82,7 +97,7 @@ fn a_minority_s_false_reports_do_not_slow_a_burst() {
     let alone = burst_rate("40", ROLLUP);
     for runs in [0, u32::MAX] {
         let rate = burst_rate("40,120,120,120", &format!("{ROLLUP} --false-report {runs}"));
-        assert!(rate >= alone * TARGET, "{runs}: {rate} of {alone}");
+        assert!(rate.percent_of(alone) >= TARGET, "{runs}: {rate:?} of {alone:?}");
     }
 }
 
@@ -122,7 +137,7 @@ fn ten_times_the_backlog_keeps_the_rate() {
     for chain in [ETHEREUM, ROLLUP] {
         let flags = format!("{chain} --check-percent 3");
         let rates = [400, 4_000].map(|workflows| steady_rate(workflows, "40,120,120,0", &flags));
-        println!("{flags}: {rates:.1?}");
-        assert!(rates[1] >= 0.95 * rates[0], "{flags}: {rates:?}");
+        println!("{flags}: {rates:?}");
+        assert!(rates[1].percent_of(rates[0]) >= 95, "{flags}: {rates:?}");
     }
 }
