@@ -6,6 +6,7 @@
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256, address};
 
+use crate::wire::request::decode;
 use crate::{Anchor, Answer, Request, Rpc, RpcError};
 
 /// Code that returns the price: it measures gas before and after a write to an unused slot.
@@ -32,6 +33,14 @@ pub struct StoragePrice(pub u64);
 impl StoragePrice {
     /// Assumed for a chain that does not run the probe.
     pub const CHEAP: Self = Self(PRICE_BEFORE_FORK);
+
+    /// The price that the probe has returned, or `None` if the output is not the probe's. Without an output, the probe has
+    /// reverted, which is the same for all operators: this chain cannot run the code.
+    #[must_use]
+    pub fn from_probe(output: Option<Bytes>) -> Option<Self> {
+        let Some(output) = output else { return Some(Self::CHEAP) };
+        (output.len() == 32).then(|| Self(U256::from_be_slice(&output).saturating_to()))
+    }
 
     /// Whether validation needs more gas than before.
     #[must_use]
@@ -94,15 +103,9 @@ pub(crate) fn price_probe(block: B256) -> Request {
 }
 
 pub(crate) fn measured_price(chain: u64, answer: Answer) -> Result<StoragePrice, RpcError> {
-    let answer = match answer {
-        // The result is the same for all operators: this chain cannot run the code.
-        Err(RpcError::Reverted(_)) => return Ok(StoragePrice::CHEAP),
-        answer => answer?,
+    let output = match answer {
+        Err(RpcError::Reverted(_)) => None,
+        answer => Some(decode(chain, answer)?),
     };
-    let shape = |cause: String| RpcError::shape(chain, cause);
-    let returned: Bytes = serde_json::from_str(answer.get()).map_err(|error| shape(error.to_string()))?;
-    if returned.len() != 32 {
-        return Err(shape("it ignores state overrides in eth_call".to_owned()));
-    }
-    Ok(StoragePrice(U256::from_be_slice(&returned).saturating_to()))
+    StoragePrice::from_probe(output).ok_or_else(|| RpcError::shape(chain, "it ignores state overrides in eth_call"))
 }

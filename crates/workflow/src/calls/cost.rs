@@ -1,15 +1,15 @@
 //! The most that an operation with some calls costs if it is alone in its batch.
 
-use alloy::primitives::{Address, B256, Bytes, U128, U256};
+use alloy::primitives::{Address, Bytes, U128, U256};
 use ditto_chain::storage_price::{PROBE, PROBE_ADDRESS, PROBE_GAS, StoragePrice};
 use ditto_protocol::CertificateCost;
 use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::terms::Terms;
-use ditto_sandbox_api::Read;
 use ditto_sandbox_api::calls::OneCall;
+use ditto_sandbox_api::{Read, ReadAnswer};
 use serde::Deserialize;
 
-use super::{Source, Unanswered, result_of};
+use super::{Source, Unanswered, decode, result_of};
 use crate::margin::with_margin;
 use crate::operation::{Draft, Prices};
 use crate::registry::Workflow;
@@ -55,20 +55,9 @@ impl RunTerms {
     }
 
     pub(super) async fn prices(&self, source: &impl Source) -> Result<Prices, Unanswered> {
-        let probe = Read::CallWith {
-            from: Address::ZERO,
-            to: PROBE_ADDRESS,
-            data: Bytes::new(),
-            gas: PROBE_GAS,
-            codes: vec![(PROBE_ADDRESS, PROBE.into())],
-        };
-        let (block, storage): (Fees, B256) =
-            futures::try_join!(result_of(source, Read::Block { number: None }), result_of(source, probe))?;
-        Ok(Prices {
-            terms: self.terms,
-            base_fee: block.base_fee_per_gas.unwrap_or_default().to(),
-            storage: StoragePrice(U256::from_be_bytes(storage.0).saturating_to()),
-        })
+        let block = result_of::<Fees>(source, Read::Block { number: None });
+        let (block, storage) = futures::try_join!(block, storage_price(source))?;
+        Ok(Prices { terms: self.terms, base_fee: block.base_fee_per_gas.unwrap_or_default().to(), storage })
     }
 
     /// All gas limits of the operation, at the highest fee that it offers. The calls have used `gas` together.
@@ -90,4 +79,19 @@ impl RunTerms {
         let fee = U256::from(operation.max_fee) + U256::from(further_tip);
         (U256::from(operation.gas()) + U256::from(certificate.surcharge(1))) * fee
     }
+}
+
+async fn storage_price(source: &impl Source) -> Result<StoragePrice, Unanswered> {
+    let probe = Read::CallWith {
+        from: Address::ZERO,
+        to: PROBE_ADDRESS,
+        data: Bytes::new(),
+        gas: PROBE_GAS,
+        codes: vec![(PROBE_ADDRESS, PROBE.into())],
+    };
+    let output = match source.read(probe).await {
+        ReadAnswer::Reverted(_) => None,
+        answer => Some(decode(answer)?),
+    };
+    StoragePrice::from_probe(output).ok_or(Unanswered::Failed)
 }

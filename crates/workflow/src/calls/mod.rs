@@ -137,7 +137,11 @@ fn limit(name: &str) -> ReadAnswer {
 
 /// The result of a read that cannot revert.
 async fn result_of<T: DeserializeOwned>(source: &impl Source, read: Read) -> Result<T, Unanswered> {
-    let ReadAnswer::Ok(json) = source.read(read).await else { return Err(Unanswered::Failed) };
+    decode(source.read(read).await)
+}
+
+fn decode<T: DeserializeOwned>(answer: ReadAnswer) -> Result<T, Unanswered> {
+    let ReadAnswer::Ok(json) = answer else { return Err(Unanswered::Failed) };
     let result: Option<T> = serde_json::from_str(&json).map_err(|_| Unanswered::Failed)?;
     result.ok_or(Unanswered::Block)
 }
