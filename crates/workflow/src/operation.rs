@@ -4,10 +4,13 @@
 
 use alloy::primitives::{Address, Bytes, U256};
 pub(crate) use ditto_chain::StoragePrice;
+use ditto_protocol::CertificateCost;
 use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::terms::Terms;
 use ditto_protocol::userop::UserOperation;
 
+/// The size of the operator set that estimates assume. Each further member adds 850 gas to a lone run.
+pub const ASSUMED_MEMBERS: usize = 16;
 /// The base fee rises by at most an eighth per block, so twice the pin's fee lasts for six full blocks.
 const BASE_FEE_FACTOR: u128 = 2;
 
@@ -60,5 +63,40 @@ impl Prices {
             max_priority_fee: priority,
             paymaster: paymaster.cloned(),
         }
+    }
+
+    /// An operation for estimates, without its account. It is the first one of its lane, which needs the most gas.
+    #[must_use]
+    pub fn first_operation(&self, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> UserOperation {
+        let call_data = Bytes::copy_from_slice(call_data);
+        self.operation(Draft {
+            sender: Address::ZERO,
+            nonce: U256::ZERO,
+            call_data,
+            call_gas,
+            fee_cap: u128::MAX,
+            paymaster,
+        })
+    }
+
+    /// As [`Self::first_operation`], with the surcharge for being alone in its batch.
+    #[must_use]
+    pub fn lone_operation(
+        &self,
+        chain: u64,
+        call_gas: u64,
+        call_data: &[u8],
+        paymaster: Option<&Paymaster>,
+    ) -> UserOperation {
+        let mut lone = self.first_operation(call_gas, call_data, paymaster);
+        let surcharge = self.certificate_cost(chain).surcharge(1);
+        lone.pre_verification_gas = lone.pre_verification_gas.saturating_add(surcharge);
+        lone
+    }
+
+    /// The cost of a certificate of [`ASSUMED_MEMBERS`].
+    #[must_use]
+    pub fn certificate_cost(&self, chain: u64) -> CertificateCost {
+        CertificateCost::new(chain, &self.terms, self.base_fee, ASSUMED_MEMBERS, self.storage.validation_gas(0, false))
     }
 }

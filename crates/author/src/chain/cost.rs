@@ -1,6 +1,6 @@
 //! Computes the cost of an operation for the account, by the rules with which operators build one.
 
-use alloy::primitives::{Address, B256, Bytes, U256, address};
+use alloy::primitives::{Address, B256, U256, address};
 use ditto_chain::bindings::EntryPoint;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_chain::{Rpc, RpcError, StoragePrice, at};
@@ -8,8 +8,7 @@ use ditto_evaluator::{Built, Code, Diagnostic, Join};
 use ditto_protocol::CertificateCost;
 use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::userop::UserOperation;
-use ditto_workflow::calls::ASSUMED_MEMBERS;
-use ditto_workflow::operation::{Draft, Prices};
+use ditto_workflow::operation::Prices;
 use ditto_workflow::with_margin;
 
 use crate::chain::block::{Block, Rules};
@@ -88,10 +87,13 @@ pub(crate) fn with_tip(block: &Block, tip: u64, cap: u128) -> Block {
     tipped
 }
 
+fn prices(block: &Block) -> Prices {
+    let Rules { terms, storage, .. } = block.rules;
+    Prices { terms, base_fee: block.base_fee_per_gas.unwrap_or_default(), storage }
+}
+
 fn certificate_cost(block: &Block) -> CertificateCost {
-    let Rules { chain, terms, storage, .. } = block.rules;
-    let base_fee = block.base_fee_per_gas.unwrap_or_default();
-    CertificateCost::new(chain, &terms, base_fee, ASSUMED_MEMBERS, storage.validation_gas(0, false))
+    prices(block).certificate_cost(block.rules.chain)
 }
 
 /// What a run pays in addition if it is alone in its slot, in wei.
@@ -213,9 +215,7 @@ pub(crate) fn effective_fee(built: &Built, block: &Block) -> U256 {
 
 /// As [`operation`], with the surcharge of a lone one.
 pub(crate) fn alone(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> UserOperation {
-    let mut alone = operation(block, call_gas, call_data, paymaster);
-    alone.pre_verification_gas = alone.pre_verification_gas.saturating_add(certificate_cost(block).surcharge(1));
-    alone
+    prices(block).lone_operation(block.rules.chain, call_gas, call_data, paymaster)
 }
 
 fn operation_prefund(operation: &UserOperation) -> U256 {
@@ -230,17 +230,7 @@ pub(crate) fn operation(
     call_data: &[u8],
     paymaster: Option<&Paymaster>,
 ) -> UserOperation {
-    let Rules { terms, storage, .. } = block.rules;
-    let prices = Prices { terms, base_fee: block.base_fee_per_gas.unwrap_or_default(), storage };
-    let call_data = Bytes::copy_from_slice(call_data);
-    prices.operation(Draft {
-        sender: Address::ZERO,
-        nonce: U256::ZERO,
-        call_data,
-        call_gas,
-        fee_cap: u128::MAX,
-        paymaster,
-    })
+    prices(block).first_operation(call_gas, call_data, paymaster)
 }
 
 #[cfg(test)]

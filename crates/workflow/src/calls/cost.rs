@@ -2,7 +2,6 @@
 
 use alloy::primitives::{Address, Bytes, U128, U256};
 use ditto_chain::storage_price::{PROBE, PROBE_ADDRESS, PROBE_GAS, StoragePrice};
-use ditto_protocol::CertificateCost;
 use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::terms::Terms;
 use ditto_sandbox_api::calls::OneCall;
@@ -11,11 +10,9 @@ use serde::Deserialize;
 
 use super::{Source, Unanswered, decode, result_of};
 use crate::margin::with_margin;
-use crate::operation::{Draft, Prices};
+use crate::operation::Prices;
 use crate::registry::Workflow;
 
-/// The size of the operator set that estimates assume. Each further member adds 850 gas to a lone run.
-pub const ASSUMED_MEMBERS: usize = 16;
 /// The gas of the account's `execute`, the charge of daily budgets and the logging of the trailer, with room to spare.
 const OPERATION_GAS: u64 = 80_000;
 /// The gas with which the account makes one call, and the module validates it.
@@ -64,20 +61,12 @@ impl RunTerms {
     pub(super) fn max_cost(&self, prices: Prices, calls: &[OneCall], gas: u64) -> U256 {
         let data_bytes: usize = calls.iter().map(|call| BYTES_PER_CALL + call.data.len()).sum();
         let call_gas = with_margin(gas + OPERATION_GAS + GAS_PER_CALL * calls.len() as u64);
-        let operation = prices.operation(Draft {
-            sender: Address::ZERO,
-            // The first operation of a lane needs the most gas.
-            nonce: U256::ZERO,
-            call_data: vec![u8::MAX; OPERATION_BYTES + data_bytes].into(),
-            call_gas: call_gas.saturating_add(self.spare_call_gas),
-            fee_cap: u128::MAX,
-            paymaster: self.paymaster.as_ref(),
-        });
-        let storage_gas = prices.storage.validation_gas(0, false);
-        let certificate = CertificateCost::new(self.chain, &self.terms, prices.base_fee, ASSUMED_MEMBERS, storage_gas);
+        let call_gas = call_gas.saturating_add(self.spare_call_gas);
+        let call_data = vec![u8::MAX; OPERATION_BYTES + data_bytes];
+        let operation = prices.lone_operation(self.chain, call_gas, &call_data, self.paymaster.as_ref());
         let further_tip = self.tip_wei.saturating_sub(self.terms.priority_fee_wei);
         let fee = U256::from(operation.max_fee) + U256::from(further_tip);
-        (U256::from(operation.gas()) + U256::from(certificate.surcharge(1))) * fee
+        U256::from(operation.gas()) * fee
     }
 }
 

@@ -17,7 +17,7 @@ use ditto_sandbox_api::{Read, ReadAnswer, ReadRequest};
 use serde::de::DeserializeOwned;
 use serde_json::json;
 
-pub use self::cost::{ASSUMED_MEMBERS, RunTerms};
+pub use self::cost::RunTerms;
 
 /// Most requests of a run's calls, beyond one for each read. It bounds the work that one run causes.
 const MAX_FURTHER_PAGES: usize = 128;

@@ -177,7 +177,7 @@ impl<'a> Case<'a> {
             terms: block.rules.terms,
             timestamp: block.timestamp,
             base_fee: block.base_fee_per_gas.unwrap_or_default(),
-            members: ditto_workflow::calls::ASSUMED_MEMBERS,
+            members: ditto_workflow::operation::ASSUMED_MEMBERS,
         };
         let occurrence = Occurrence { workflow: workflow.id, slot };
         let run = Run { workflow, occurrence, is_declared: *is_declared, owed };
