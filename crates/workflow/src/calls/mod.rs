@@ -3,11 +3,10 @@
 //! One `eth_call` has too little gas for a thousand positions, so [`paging`] divides the calls into [`page`]s. Those are
 //! ordinary reads, which the local EVM or the node executes, and whose answers are cached.
 
+mod budget;
 mod cost;
 mod page;
 mod paging;
-
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use alloy::primitives::{Bytes, U256};
 use alloy::sol_types::SolValue;
@@ -17,10 +16,10 @@ use ditto_sandbox_api::{Read, ReadAnswer, ReadRequest};
 use serde::de::DeserializeOwned;
 use serde_json::json;
 
+use self::budget::Budget;
 pub use self::cost::RunTerms;
+use self::page::Returned;
 
-/// Most requests of a run's calls, beyond one for each read. It bounds the work that one run causes.
-const MAX_FURTHER_PAGES: usize = 128;
 /// Most bytes of a `multicall`'s results, and of a simulation's. As hexadecimal text, they fit the sandbox's limits.
 const MAX_MULTICALL_BYTES: usize = 2_000_000;
 const MAX_SIMULATION_BYTES: usize = 500_000;
@@ -36,8 +35,7 @@ pub trait Source {
 #[derive(Debug)]
 pub struct RunCalls {
     terms: RunTerms,
-    further_pages: AtomicUsize,
-    has_ended: AtomicBool,
+    budget: Budget,
 }
 
 /// Why calls have no results.
@@ -45,7 +43,7 @@ pub struct RunCalls {
 enum Unanswered {
     /// Their block is after the pin, or too long before it.
     Block,
-    /// Together, they need too much gas.
+    /// They need too many requests, alone or with the run's earlier calls.
     Gas,
     /// Those that may change state need too much gas, or have too much data.
     State,
@@ -58,15 +56,16 @@ enum Unanswered {
 impl RunCalls {
     #[must_use]
     pub fn new(terms: RunTerms) -> Self {
-        Self { terms, further_pages: AtomicUsize::new(0), has_ended: AtomicBool::new(false) }
+        Self { terms, budget: Budget::default() }
     }
 
     /// The run has ended, so its reads make no further requests.
     pub fn end(&self) {
-        self.has_ended.store(true, Ordering::Relaxed);
+        self.budget.end();
     }
 
-    /// Answers any read of the run. `source` reads the request's chain.
+    /// Answers any read of the run. `source` reads the request's chain. The futures must first be polled in the order of the
+    /// run's requests.
     ///
     /// # Errors
     /// When the request is invalid.
@@ -95,19 +94,19 @@ impl RunCalls {
     }
 
     async fn multicall(&self, source: &impl Source, calls: &Calls) -> Result<ReadAnswer, Unanswered> {
-        let results = paging::execute(source, calls, MAX_MULTICALL_BYTES, self).await?;
+        let results = self.results(source, calls, MAX_MULTICALL_BYTES).await?;
         let results: Vec<(bool, Bytes)> = results.into_iter().map(|one| (one.has_succeeded, one.data)).collect();
         Ok(ReadAnswer::Ok(json!(Bytes::from(results.abi_encode())).to_string()))
     }
 
     async fn simulate(&self, source: &impl Source, calls: &Calls) -> Result<ReadAnswer, Unanswered> {
-        let results = paging::execute(source, calls, MAX_SIMULATION_BYTES, self).await?;
+        let results = self.results(source, calls, MAX_SIMULATION_BYTES).await?;
         let results: Vec<_> = results.into_iter().map(|one| (one.has_succeeded, one.data, one.gas)).collect();
         Ok(ReadAnswer::Ok(json!(results).to_string()))
     }
 
     async fn max_cost(&self, source: &impl Source, calls: &Calls) -> Result<ReadAnswer, Unanswered> {
-        let executing = paging::execute(source, calls, MAX_SIMULATION_BYTES, self);
+        let executing = self.results(source, calls, MAX_SIMULATION_BYTES);
         let (results, prices) = futures::join!(executing, self.terms.prices(source));
         let results = results?;
         if let Some(failed) = results.iter().find(|one| !one.has_succeeded) {
@@ -118,16 +117,15 @@ impl RunCalls {
         Ok(ReadAnswer::Ok(json!(wei).to_string()))
     }
 
-    /// Counts requests against the run's limit.
-    fn spend(&self, pages: usize) -> Result<(), Unanswered> {
-        if self.has_ended.load(Ordering::Relaxed) {
-            return Err(Unanswered::Failed);
-        }
-        if self.further_pages.fetch_add(pages, Ordering::Relaxed) + pages <= MAX_FURTHER_PAGES {
-            return Ok(());
-        }
-        tracing::warn!("a run's calls need more than {MAX_FURTHER_PAGES} further requests: read fewer in one run");
-        Err(Unanswered::Failed)
+    async fn results(
+        &self,
+        source: &impl Source,
+        calls: &Calls,
+        max_bytes: usize,
+    ) -> Result<Vec<Returned>, Unanswered> {
+        let mut share = self.budget.share();
+        let results = paging::execute(source, calls, max_bytes, &mut share).await;
+        share.close().await.and(results)
     }
 }
 

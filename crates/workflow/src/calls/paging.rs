@@ -11,8 +11,9 @@ use ditto_sandbox_api::Read;
 use ditto_sandbox_api::calls::{Calls, OneCall};
 use futures::future::join_all;
 
+use super::budget::Share;
 use super::page::{self, FULL_GAS, Gas, Returned, USUAL_GAS};
-use super::{RESULT_BYTES, RunCalls, Source, Unanswered, result_of};
+use super::{RESULT_BYTES, Source, Unanswered, result_of};
 
 /// Most requests of one read. They hold about 1,200 million gas.
 const MAX_PAGES: usize = 64;
@@ -37,7 +38,7 @@ pub(super) async fn execute(
     source: &impl Source,
     calls: &Calls,
     max_bytes: usize,
-    run: &RunCalls,
+    share: &mut Share<'_>,
 ) -> Result<Vec<Returned>, Unanswered> {
     let sender_code = result_of(source, at_block(calls, Read::Code { address: calls.sender })).await?;
     let mut progress = Progress { calls, results: vec![None; calls.calls.len()], sender_code };
@@ -48,7 +49,7 @@ pub(super) async fn execute(
         if pages + open.len() > MAX_PAGES {
             return Err(Unanswered::Gas);
         }
-        run.spend(open.len() - usize::from(pages == 0))?;
+        share.spend(open.len() - usize::from(pages == 0)).await?;
         pages += open.len();
         let answers = join_all(open.iter().map(|range| progress.send(source, range.clone(), gas))).await;
         // The first error by position, and not by time, is the same for all operators.
