@@ -77,8 +77,8 @@ fn run(
     if gas > limits.gas {
         return Err(Elsewhere::TooLarge);
     }
-    // geth reserves the gas beyond the cap for new state, and reth does not. They agree on a call that fits into the
-    // cap and does not depend on its gas.
+    // geth 1.17.12 and reth let a call use the gas beyond the cap, but other clients may reserve it for new state. All
+    // agree on a call that fits into the cap and does not depend on its gas.
     let is_capped = rules.has_state_gas() && gas > TX_GAS_LIMIT_CAP;
     let gas = if is_capped { TX_GAS_LIMIT_CAP } else { gas };
     gas_profile.has_state_gas = rules.has_state_gas();

@@ -126,7 +126,7 @@ impl Call {
 
     pub fn output(&self) -> Result<Value, RpcErr> {
         let mut evm = Evm::new_for_l1(self.state.clone(), Arc::new(NativeCrypto));
-        // As in geth, gas beyond the cap pays only for storage after Glamsterdam.
+        // As in a transaction, gas beyond the cap pays only for storage after Glamsterdam.
         let result = evm.simulate_tx_from_generic(&self.transaction, &self.header, ExecutionGasCap::Enforced);
         match result.map_err(|error| RpcErr::Vm(error.to_string()))? {
             ExecutionResult::Revert { output, .. } => Err(RpcErr::Revert { data: format!("0x{output:#x}") }),
