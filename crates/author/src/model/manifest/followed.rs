@@ -72,12 +72,15 @@ impl FollowedPolicy {
     pub fn newly_refused<'a>(&'a self, earlier: &'a Policy) -> impl Iterator<Item = &'a Rule> {
         let in_force = self.in_force();
         let own = &self.follower.rules;
-        let is_for_others = move |rule: &Rule| {
-            own.iter().any(|own| own.selector == rule.selector) && own.iter().all(|own| own.target != rule.target)
-        };
         let added = self.curator.rules.iter().filter(move |rule| !has_rule(earlier, rule));
-        let needs_own_rule = |rule: &Rule| self.follower.allows_calls() || rule.target == PER_FOLLOWER;
-        added.filter(move |rule| needs_own_rule(rule) && !has_rule(&in_force, rule) && !is_for_others(rule))
+        added.filter(move |rule| {
+            let names_function = own.iter().any(|own| own.selector == rule.selector);
+            if rule.target == PER_FOLLOWER {
+                return !names_function;
+            }
+            let is_for_others = names_function && own.iter().all(|own| own.target != rule.target);
+            self.follower.allows_calls() && !has_rule(&in_force, rule) && !is_for_others
+        })
     }
 }
 
@@ -174,5 +177,16 @@ mod tests {
         assert_eq!(Vec::from_iter(update.newly_refused(&earlier)), [&update.curator.rules[2]]);
         let open = FollowedPolicy { follower: policy(&[], 5), ..update };
         assert_eq!(open.newly_refused(&earlier).count(), 0);
+    }
+
+    #[test]
+    fn a_new_per_follower_rule_concerns_those_that_name_no_contract_for_it() {
+        let mut curator = policy(&[[1, 2]], 5);
+        curator.rules[0].target = PER_FOLLOWER;
+        let refused = |own: &[[u8; 2]]| {
+            let update = FollowedPolicy { curator: curator.clone(), follower: policy(own, 5) };
+            update.newly_refused(&policy(&[], 5)).count()
+        };
+        assert_eq!([refused(&[]), refused(&[[7, 1]]), refused(&[[7, 2]])], [1, 1, 0]);
     }
 }
