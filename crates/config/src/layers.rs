@@ -203,7 +203,8 @@ impl Layers {
                 Value::Array(list) if *origin == Origin::Flag => {
                     let length = list.len();
                     let Some(index) = level.parse::<usize>().ok().filter(|index| *index < length) else {
-                        let (key, origin) = (key.to_owned(), origin.clone());
+                        let key = key.to_owned();
+                        let origin = origin.clone();
                         return Err(ConfigError::NoElement { key, origin, list: walked, length });
                     };
                     walked = format!("{walked}[{index}]");
