@@ -105,13 +105,14 @@ impl Layers {
         Ok(self)
     }
 
-    /// Adds flags: dotted keys and their values.
+    /// Adds flags: dotted keys and their values. A list's element is `peers.0`, or `peers[0]` as errors write it.
     ///
     /// # Errors
     /// When a key is invalid.
     pub fn overrides(&mut self, overrides: &[(String, String)]) -> Result<&mut Self, ConfigError> {
         for (key, text) in overrides {
-            self.set_text(key, text.clone(), &Origin::Flag)?;
+            let key = key.replace('[', ".").replace(']', "");
+            self.set_text(&key, text.clone(), &Origin::Flag)?;
         }
         Ok(self)
     }

@@ -444,6 +444,7 @@ fn a_flag_sets_one_element_of_a_list() {
     let loaded = read(file, &[("DITTO_PEERS", "['c']")], &[("peers.1", "7")]).unwrap();
     assert_eq!(loaded.value.peers, ["a", "7"], "the number is read again as text, and the variable yields");
     assert_eq!(loaded.origin("peers[1]"), Origin::Flag);
+    assert_eq!(read(file, &[], &[("peers[0]", "c")]).unwrap().value.peers, ["c", "b"]);
     for key in ["peers.2", "peers.first"] {
         refused(file, &[], &[(key, "c")], &[key, "no element of the list `peers`: it has 2"]);
     }
