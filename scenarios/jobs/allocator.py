@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from scenarios.chain import CHAIN_ID
 from scenarios.jobs.contracts import Token
 from scenarios.jobs.job import CONTRACT, DOLLAR, POLL_SECONDS, QUIET_SLOTS, Job, Owner
 from scenarios.jobs.morpho import TIMELOCK_SECONDS, Market, Morpho, contracts
@@ -55,7 +54,6 @@ class Allocator(Job):
         self.open_vaults()
         self.curator = self.new_owner("curator")
         self.curated = self.copy_manifest("workflow.toml", self.curator, self.sample)
-        self.name_the_network(self.curated / "workflow.toml")
         self.curator_address = self.curate()["curator"]
 
         self.first_follower = self.new_follower("small", self.small)
@@ -90,19 +88,6 @@ class Allocator(Job):
         changes |= {CONTRACT: vault, 'cron = "23 * * * *"': "every = 2"}
         return self.copy_example(owner, changes, manifest)
 
-    def name_the_network(self, manifest: Path) -> None:
-        """`curate` takes the network only from the manifest."""
-        addresses = self.network.settings()["chains"][str(CHAIN_ID)]["contracts"]
-        lines = [
-            "[network]",
-            f"genesis_seconds = {self.network.founding.slots.genesis}",
-            f"slot_seconds = {SLOT_SECONDS}",
-            f"[chains.{CHAIN_ID}]",
-            f'rpc = ["{self.network.chain.url}"]',
-            *(f'contracts.{name} = "{address}"' for name, address in addresses.items()),
-        ]
-        manifest.write_text("\n".join([manifest.read_text(), *lines, ""]))
-
     def new_follower(self, name: str, vault: str) -> Follower:
         owner = self.new_owner(name)
         project = self.copy_manifest("follower.toml", owner, vault)
@@ -130,7 +115,7 @@ class Allocator(Job):
         return json.loads(result.stdout)
 
     def try_to_curate(self, *flags: str) -> subprocess.CompletedProcess[str]:
-        return self.network.workflow("curate", self.curated, "--key", self.curator.key, *flags)
+        return self.network.workflow("curate", self.curated, "--network", self.network.file, "--key", self.curator.key, *flags)
 
     def breach(self, follower: Follower) -> str:
         report = json.loads(self.network.workflow("run", follower.project, "--network", self.network.file, "--json").stdout)

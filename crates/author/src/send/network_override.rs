@@ -1,4 +1,4 @@
-//! `--network` of `run` and `publish`: uses another network than the manifest's, such as a test network first.
+//! `--network` of `run`, `publish` and `curate`: uses another network than the manifest's, such as a test network first.
 
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -27,7 +27,7 @@ use crate::model::decoder::Decoder;
 use crate::model::project::Project;
 use crate::send::options::SigningFlags;
 use crate::send::steps::transaction_gas;
-use crate::send::{owner, preparation, risks};
+use crate::send::{network_override, owner, preparation, risks};
 use crate::system::println;
 
 /// A trial takes about a second, and anybody can become a follower.
@@ -52,6 +52,9 @@ pub(crate) struct CurateOptions {
     /// Withdraw a version instead, by default the last one. Accounts that run it already keep it
     #[arg(long, value_name = "VERSION", num_args = 0..=1, require_equals = true)]
     pub withdraw: Option<Option<usize>>,
+    /// Announce on the network of this file instead of the manifest's: a workflow's directory, or a node's configuration
+    #[arg(long, value_name = "FILE")]
+    pub network: Option<PathBuf>,
     /// Endpoint's URL for the target chain
     #[arg(long, value_name = "[CHAIN=]URL")]
     pub rpc: Vec<RpcFlag>,
@@ -95,6 +98,9 @@ pub(crate) async fn run(options: CurateOptions) -> anyhow::Result<()> {
 async fn curate(options: &CurateOptions, progress: fn(Progress<'_>)) -> anyhow::Result<Report> {
     let mut project = Project::open(&options.path, &options.overrides)?;
     project.has_own_code()?;
+    if let Some(file) = &options.network {
+        network_override::apply(&mut project.manifest, file, &options.rpc).await?;
+    }
     nodes::apply(&mut project.manifest, &options.rpc)?;
     let target = project.manifest.target_chain;
     let contracts = nodes::contracts(&project.manifest)?;
