@@ -9,7 +9,7 @@ use anyhow::{Context, bail};
 use clap::Args;
 use ditto_announcement::announced_changes;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
-use ditto_chain::{ChainConfig, ContractsConfig, Rpc, RpcUrl};
+use ditto_chain::{ChainConfig, ContractsConfig, Rpc, RpcError, RpcUrl};
 use ditto_config::address::parse_address;
 use ditto_config::{Layers, OPERATOR_FLAG_VARIABLES};
 use ditto_protocol::clock::SlotSchedule;
@@ -189,16 +189,19 @@ async fn announced(node: &str, contract: Address) -> anyhow::Result<(Layers, Str
     Ok((layers, format!(" --node-url {shown} --contract-addr {contract}")))
 }
 
-/// The announced chains, including the target chain; empty if none are announced. `None` if the announcement cannot be
-/// read.
-pub(crate) async fn announced_chains(rpc: &Rpc, contracts: &ContractsConfig, block: &Block) -> Option<Vec<u64>> {
+/// The announced chains, including the target chain; empty if none are announced.
+pub(crate) async fn announced_chains(
+    rpc: &Rpc,
+    contracts: &ContractsConfig,
+    block: &Block,
+) -> Result<Vec<u64>, RpcError> {
     let request = AttestationCenter::announcementCall {};
-    let text: String = rpc.call(contracts.attestation_center, &request, block.hash).await.ok()?;
-    let mut chains = chains_in(&text)?;
+    let text: String = rpc.call(contracts.attestation_center, &request, block.hash).await?;
+    let mut chains = chains_in(&text).unwrap_or_default();
     if !chains.is_empty() && !chains.contains(&rpc.chain()) {
         chains.push(rpc.chain());
     }
-    Some(chains)
+    Ok(chains)
 }
 
 fn chains_in(text: &str) -> Option<Vec<u64>> {

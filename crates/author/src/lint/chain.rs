@@ -31,7 +31,7 @@ const PRECOMPILED: u32 = 0x1_0000;
 /// [`check_network`] for a workflow's directory.
 pub(crate) async fn check_project(project: &Project, rpc: &Rpc, block: &Block) -> Vec<Diagnostic> {
     let announced = match project.manifest.contracts() {
-        Some(contracts) => announced_chains(rpc, &contracts, block).await,
+        Some(contracts) => announced_chains(rpc, &contracts, block).await.ok(),
         None => None,
     };
     let written = written::read_file(&project.manifest_path);
@@ -75,7 +75,7 @@ pub(crate) async fn check_read(
     block: &Block,
     chain: u64,
 ) -> Option<Diagnostic> {
-    let announced = announced_chains(rpc, contracts, block).await?;
+    let announced = announced_chains(rpc, contracts, block).await.ok()?;
     (!announced.is_empty() && !announced.contains(&chain)).then(|| not_followed(chain, &announced))
 }
 

@@ -12,7 +12,7 @@ use ditto_protocol::terms::Terms;
 use serde::{Deserialize, Serialize};
 
 use crate::chain::block::{Block, Rules};
-use crate::chain::factory::announced_factory;
+use crate::chain::factory::{NoFactory, announced_factory};
 use crate::chain::locate::announced_chains;
 use crate::chain::network::Network;
 
@@ -44,9 +44,11 @@ pub(crate) struct Description {
 
 impl Description {
     pub(crate) async fn read(network: &Network) -> anyhow::Result<Self> {
-        // Both are optional in a description, so a failed read only leaves them out.
-        let chains = announced_chains(&network.rpc, &network.contracts, &network.block).await.unwrap_or_default();
-        let account_factory = announced_factory(network).await.ok();
+        let chains = announced_chains(&network.rpc, &network.contracts, &network.block).await?;
+        let account_factory = match announced_factory(network).await {
+            Err(error) if error.is::<NoFactory>() => None,
+            factory => Some(factory?),
+        };
         let (schedule, in_flight_seconds) = (network.schedule.zip(network.under_way_seconds()))
             .context("the network's slots are unknown: use `--node-url URL --contract-addr ADDRESS`")?;
         let contracts = network.contracts;
