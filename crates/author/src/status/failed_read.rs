@@ -70,7 +70,7 @@ impl From<RpcError> for FailedRead {
 
 impl FailedRead {
     /// Why a script's dry run was not possible.
-    pub(super) fn of_dry_run(error: &anyhow::Error) -> Self {
+    pub(super) fn from_dry_run(error: &anyhow::Error) -> Self {
         match error.downcast_ref::<MissingEndpoint>() {
             Some(missing) => Self::ScriptChain(missing.chain),
             None => Self::DryRun(format!("{error:#}")),
@@ -145,11 +145,11 @@ mod tests {
     #[test]
     fn a_script_without_an_endpoint_is_no_error_and_gets_the_flag() {
         let error = anyhow::Error::from(MissingEndpoint { chain: 10 });
-        let found = FailedRead::of_dry_run(&error).diagnostic();
+        let found = FailedRead::from_dry_run(&error).diagnostic();
         assert_eq!(found.code, Code::EndpointIncomplete);
         assert!(!found.is_error());
         assert!(found.to_string().ends_with("which its script reads: name one with `--rpc 10=URL`"), "{found}");
-        assert_eq!(FailedRead::of_dry_run(&anyhow::anyhow!("crashed")), FailedRead::DryRun("crashed".into()));
+        assert_eq!(FailedRead::from_dry_run(&anyhow::anyhow!("crashed")), FailedRead::DryRun("crashed".into()));
     }
 
     #[test]

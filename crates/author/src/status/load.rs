@@ -165,7 +165,7 @@ impl<'a> Loader<'a> {
             None => {
                 let owed = due.as_ref().and_then(|due| due.work.clone());
                 let input = ScriptRun { network, nodes, found: &status.found, code, slot: None, owed };
-                let attempted = run(input.clone()).await.map_err(|error| FailedRead::of_dry_run(&error))?;
+                let attempted = run(input.clone()).await.map_err(|error| FailedRead::from_dry_run(&error))?;
                 // Views show the dry run even if one of the next two steps fails.
                 self.facts.script = ScriptCheck::Inconclusive(attempted.clone());
                 attempted.ensure_complete()?;

@@ -72,7 +72,7 @@ impl ScriptRun<'_> {
         let attempt = Box::pin(first_attempt(&attempts, due.version(self.found), slot, self.nodes));
         attempt.await.map_err(|error| match error.downcast::<FailedRead>() {
             Ok(failed) => failed,
-            Err(other) if other.is::<MissingEndpoint>() => FailedRead::of_dry_run(&other),
+            Err(other) if other.is::<MissingEndpoint>() => FailedRead::from_dry_run(&other),
             Err(other) => FailedRead::Request(rpc_cause(&other)),
         })
     }

@@ -17,7 +17,7 @@ pub const fn at(block: B256) -> BlockId {
 }
 
 /// The validity of an answer about the state of this block.
-fn of_state(block: BlockId) -> Validity {
+fn state_validity(block: BlockId) -> Validity {
     match block {
         BlockId::Hash(_) => Validity::Always,
         BlockId::Number(_) => Validity::Momentary,
@@ -87,22 +87,22 @@ impl Request {
 
     #[must_use]
     pub fn balance(account: Address, block: BlockId) -> Self {
-        Self::new("eth_getBalance", &json!([account, block])).valid(of_state(block))
+        Self::new("eth_getBalance", &json!([account, block])).valid(state_validity(block))
     }
 
     #[must_use]
     pub fn code(account: Address, block: BlockId) -> Self {
-        Self::new("eth_getCode", &json!([account, block])).valid(of_state(block))
+        Self::new("eth_getCode", &json!([account, block])).valid(state_validity(block))
     }
 
     #[must_use]
     pub fn nonce(account: Address, block: BlockId) -> Self {
-        Self::new("eth_getTransactionCount", &json!([account, block])).valid(of_state(block))
+        Self::new("eth_getTransactionCount", &json!([account, block])).valid(state_validity(block))
     }
 
     #[must_use]
     pub fn storage(account: Address, slot: U256, block: BlockId) -> Self {
-        Self::new("eth_getStorageAt", &json!([account, B256::from(slot), block])).valid(of_state(block))
+        Self::new("eth_getStorageAt", &json!([account, B256::from(slot), block])).valid(state_validity(block))
     }
 
     /// An `eth_call`, anchored at its block.
@@ -114,26 +114,26 @@ impl Request {
     /// An `eth_call`.
     #[must_use]
     pub fn execute(call: &EthCall, block: BlockId) -> Self {
-        Self::new("eth_call", &json!([call, block])).valid(of_state(block))
+        Self::new("eth_call", &json!([call, block])).valid(state_validity(block))
     }
 
     /// An `eth_call` on a changed state.
     #[must_use]
     pub fn execute_with(call: &EthCall, block: BlockId, state: &StateOverrides) -> Self {
-        Self::new("eth_call", &json!([call, block, state])).valid(of_state(block))
+        Self::new("eth_call", &json!([call, block, state])).valid(state_validity(block))
     }
 
     /// An `eth_call` on a changed state, in a changed block.
     #[must_use]
     pub fn execute_in(call: &EthCall, block: BlockId, state: &StateOverrides, changed: BlockOverrides) -> Self {
-        Self::new("eth_call", &json!([call, block, state, changed])).valid(of_state(block))
+        Self::new("eth_call", &json!([call, block, state, changed])).valid(state_validity(block))
     }
 
     /// Without a block, the node chooses one. Some nodes take none.
     #[must_use]
     pub fn estimate_gas(call: &EthCall, block: Option<BlockId>) -> Self {
         match block {
-            Some(block) => Self::new("eth_estimateGas", &json!([call, block])).valid(of_state(block)),
+            Some(block) => Self::new("eth_estimateGas", &json!([call, block])).valid(state_validity(block)),
             None => Self::new("eth_estimateGas", &json!([call])),
         }
     }
@@ -142,7 +142,7 @@ impl Request {
         let Simulation { calls, state, block, is_strict } = simulation;
         let block = json!({ "blockOverrides": block, "stateOverrides": state, "calls": calls });
         let options = json!({ "blockStateCalls": [block], "traceTransfers": !is_strict, "validation": is_strict });
-        Self::new("eth_simulateV1", &json!([options, after])).valid(of_state(after))
+        Self::new("eth_simulateV1", &json!([options, after])).valid(state_validity(after))
     }
 
     #[must_use]

@@ -100,7 +100,7 @@ impl Request {
     }
 
     /// The same request, for a caller that waits for another answer than the one that it may have got before.
-    pub(crate) fn anew(self) -> Self {
+    pub(crate) fn uncached(self) -> Self {
         self.valid(Validity::Momentary)
     }
 

@@ -125,9 +125,9 @@ impl Reader<'_> {
         let all = LogFilter { from: block.number, to: block.number, ..LogFilter::default() };
         let read = |answer: Answer| answer.and_then(|json| all.read(chain, block, json.get()));
         // The logs name their block, so guards are needed only to tell a refusal from a missing block.
-        let mut logs = read(self.rpc.ask(self.without_guards(&all).anew()).await);
+        let mut logs = read(self.rpc.ask(self.without_guards(&all).uncached()).await);
         if logs.as_ref().is_err_and(may_be_lag) {
-            logs = read(self.rpc.ask(all.request(self.anchor).anew()).await);
+            logs = read(self.rpc.ask(all.request(self.anchor).uncached()).await);
         }
         let unfiltered = match logs {
             // Where the bloom's meaning is not certain, any log shows that the block is indexed.
@@ -145,7 +145,7 @@ impl Reader<'_> {
             logs: Vec<Log>,
         }
         let request = Request::new("eth_getBlockReceipts", &serde_json::json!([block.hash]));
-        let answer = self.rpc.ask(request.anchored(Anchor::Hash(block.hash)).anew()).await;
+        let answer = self.rpc.ask(request.anchored(Anchor::Hash(block.hash)).uncached()).await;
         let Ok(receipts) = self.rpc.decode::<Vec<Receipt>>(Some(answer)) else {
             return unfiltered;
         };

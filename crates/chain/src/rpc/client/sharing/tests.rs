@@ -123,7 +123,7 @@ async fn a_request_that_is_asked_anew_gets_no_kept_answer() {
     let (rpc, node) = client();
     let request = Request::balance(Address::ZERO, at(BLOCK));
     rpc.ask(request.clone()).await.unwrap();
-    rpc.ask(request.anew()).await.unwrap();
+    rpc.ask(request.uncached()).await.unwrap();
     assert_eq!(node.batch_sizes(), [1; 2]);
 }
 
