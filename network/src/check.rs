@@ -1,6 +1,6 @@
 //! Verifies a deployment: its code, wiring, delays and rights.
 
-mod prefetch;
+use std::path::Path;
 
 use alloy::primitives::Address;
 use ditto_announcement::{Announced, foreign_power_source};
@@ -19,9 +19,10 @@ use crate::error::{Error, Result};
 use crate::layout::ENTRY_POINT;
 use crate::origin::Origin;
 use crate::planner::Planner;
+use crate::spec::Spec;
 use crate::timing::{self, Timing};
 use crate::units::{date, duration};
-use crate::{editions, gas_terms, govern, operators, pending, quorum};
+use crate::{editions, gas_terms, govern, operators, pending, quorum, setup};
 
 const SETTINGS: &str = "settings";
 const EIGENLAYER: &str = "EigenLayer";
@@ -29,26 +30,78 @@ const CORRECT_FILE: &str = "governance must correct the network's file, and run 
 
 const DISTRUST: &str = "do not use this network until its governance has explained this";
 
-type Section = fn(&mut Planner, &Deployment, &mut Findings) -> Result<()>;
+type Section<'a> = &'a (dyn Fn(&mut Planner, &Deployment, &mut Findings) -> Result<()> + Sync);
+type SettingsCheck = fn(&mut Planner, &Deployment, &Announced, &mut Findings) -> Result<()>;
 
-pub fn run(planner: &mut Planner, deployment: &Deployment) -> Result<Vec<Finding>> {
-    prefetch::target_chain(planner, deployment)?;
-    let mut findings = Findings::default();
-    let sections: [(_, Section); 6] = [
-        ("code", check_code),
-        ("wiring", check_wiring),
-        ("settings", check_settings),
-        (EIGENLAYER, check_eigenlayer),
-        ("rights", check_rights),
-        ("pending", check_pending),
+/// A network's file, with which the chain is compared.
+pub struct File {
+    pub name: String,
+    pub spec: Spec,
+    /// Only a file that the user has named makes a difference a failure.
+    pub is_named: bool,
+}
+
+pub fn run(planner: &mut Planner, deployment: &Deployment, file: Option<&File>) -> Result<Vec<Finding>> {
+    let compare = |planner: &mut Planner, _: &Deployment, findings: &mut Findings| match file {
+        Some(file) => check_file(planner, file, findings),
+        None => Ok(()),
+    };
+    let sections: [(&'static str, Section<'_>); 7] = [
+        ("code", &check_code),
+        ("wiring", &check_wiring),
+        (SETTINGS, &check_settings),
+        (EIGENLAYER, &check_eigenlayer),
+        ("rights", &check_rights),
+        ("pending", &check_pending),
+        ("file", &compare),
     ];
-    for (name, section) in sections {
-        match section(planner, deployment, &mut findings) {
+    let mut findings = Findings::default();
+    check_each(planner, &sections, &mut findings, |planner, &(name, section), findings| {
+        match section(planner, deployment, findings) {
             Err(error @ Error::Interface { .. }) => findings.fail(name, "interface", error.to_string(), DISTRUST),
             result => result?,
         }
-    }
+        Ok(())
+    })?;
     Ok(findings.list())
+}
+
+/// Checks the items at the same time, and adds their findings in order, up to the first error.
+fn check_each<I: Sync>(
+    planner: &mut Planner,
+    items: &[I],
+    findings: &mut Findings,
+    check: impl Fn(&mut Planner, &I, &mut Findings) -> Result<()> + Sync,
+) -> Result<()> {
+    let checked = planner.concurrently(items, |planner, item| {
+        let mut own = Findings::default();
+        let result = check(planner, item, &mut own);
+        Ok((own.list(), result))
+    })?;
+    for (own, result) in checked {
+        findings.extend(own);
+        result?;
+    }
+    Ok(())
+}
+
+fn check_file(planner: &mut Planner, file: &File, findings: &mut Findings) -> Result<()> {
+    // The other checks must not see this plan's steps, and its notes are not shown.
+    let mut branch = planner.branch()?;
+    let detail = match setup::plan(&mut branch, &file.spec, Path::new("")) {
+        Ok(()) => branch.steps().iter().map(|step| step.what.as_str()).collect::<Vec<_>>().join("; "),
+        Err(error) => error.to_string(),
+    };
+    let differs = format!("it differs from the chain: {detail}");
+    let fix = "see `ditto-network plan`";
+    if detail.is_empty() {
+        findings.ok("file", &file.name, "it matches the chain");
+    } else if file.is_named {
+        findings.fail("file", &file.name, differs, fix);
+    } else {
+        findings.warn("file", &file.name, differs, fix);
+    }
+    Ok(())
 }
 
 fn check_code(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
@@ -159,8 +212,17 @@ fn check_settings(planner: &mut Planner, deployment: &Deployment, findings: &mut
             return Ok(());
         }
     };
+    let checks: [SettingsCheck; 4] = [check_announcement, check_quorum, check_other_definitions, check_operators];
+    check_each(planner, &checks, findings, |planner, check, findings| check(planner, deployment, announced, findings))
+}
+
+fn check_announcement(
+    planner: &mut Planner,
+    deployment: &Deployment,
+    announced: &Announced,
+    findings: &mut Findings,
+) -> Result<()> {
     let center = deployment.require(Kind::Center)?;
-    let obls = deployment.require(Kind::Obls)?;
     let network = &announced.network;
     let slot = planner.current_slot(deployment.slots)?;
     let aggregator =
@@ -178,7 +240,26 @@ fn check_settings(planner: &mut Planner, deployment: &Deployment, findings: &mut
     if let Some(warning) = gas_terms::warning(planner, center)? {
         findings.warn(SETTINGS, "gas terms", warning, format!("governance must {}", gas_terms::remedy()));
     }
-    let rule = planner.read(center, AttestationCenter::taskDefinitionCall { id: network.task_definition })?;
+    Ok(())
+}
+
+fn read_rule(
+    planner: &mut Planner,
+    deployment: &Deployment,
+    announced: &Announced,
+) -> Result<AttestationCenter::TaskDefinition> {
+    let id = announced.network.task_definition;
+    planner.read(deployment.require(Kind::Center)?, AttestationCenter::taskDefinitionCall { id })
+}
+
+fn check_quorum(
+    planner: &mut Planner,
+    deployment: &Deployment,
+    announced: &Announced,
+    findings: &mut Findings,
+) -> Result<()> {
+    let network = &announced.network;
+    let rule = read_rule(planner, deployment, announced)?;
     if rule.active {
         let among =
             if rule.maxAttesters == 0 { "the power".to_owned() } else { format!("{} seats", rule.maxAttesters) };
@@ -198,7 +279,18 @@ fn check_settings(planner: &mut Planner, deployment: &Deployment, findings: &mut
     if let Some(warning) = crate::spec::small_committee(rule.maxAttesters) {
         findings.warn(SETTINGS, "committee", warning, CORRECT_FILE);
     }
-    // The contract accepts certificates under any active definition, not only the one that honest nodes use.
+    Ok(())
+}
+
+/// The contract accepts certificates under any active definition, not only the one that honest nodes use.
+fn check_other_definitions(
+    planner: &mut Planner,
+    deployment: &Deployment,
+    announced: &Announced,
+    findings: &mut Findings,
+) -> Result<()> {
+    let center = deployment.require(Kind::Center)?;
+    let network = &announced.network;
     let events =
         crate::logs::events::<AttestationCenter::TaskDefinitionSet>(planner, center, deployment.first_block())?;
     if crate::logs::are_pruned(planner, center.chain, deployment.first_block())? {
@@ -216,6 +308,16 @@ fn check_settings(planner: &mut Planner, deployment: &Deployment, findings: &mut
             fix,
         );
     }
+    Ok(())
+}
+
+fn check_operators(
+    planner: &mut Planner,
+    deployment: &Deployment,
+    announced: &Announced,
+    findings: &mut Findings,
+) -> Result<()> {
+    let obls = deployment.require(Kind::Obls)?;
     let members = operators::set_in_force(planner, obls)?;
     if members.is_empty() {
         findings.warn(
@@ -227,6 +329,7 @@ fn check_settings(planner: &mut Planner, deployment: &Deployment, findings: &mut
         return Ok(());
     }
     findings.ok(SETTINGS, "operators", format!("{} are in the set", members.len()));
+    let rule = read_rule(planner, deployment, announced)?;
     let weaknesses = quorum::weaknesses(planner, obls, &members, &rule, announced.p2p.whitelist.as_deref())?;
     if rule.active {
         for quorum::Weakness { is_fatal, detail, fix } in weaknesses {
@@ -337,7 +440,8 @@ fn check_rights(planner: &mut Planner, deployment: &Deployment, findings: &mut F
             }
         }
     }
-    for ((chain, address), rights) in holders {
+    check_each(planner, &Vec::from_iter(holders), findings, |planner, holder, findings| {
+        let &((chain, address), ref rights) = holder;
         let what = format!("{address} on chain {chain}");
         let rights = rights.join(", ");
         if address.is_zero() {
@@ -347,8 +451,8 @@ fn check_rights(planner: &mut Planner, deployment: &Deployment, findings: &mut F
         } else {
             findings.warn("rights", what, format!("a single key holds {rights}"), "governance should run `handover`");
         }
-    }
-    Ok(())
+        Ok(())
+    })
 }
 
 fn describe_contract(planner: &mut Planner, chain: u64, address: Address) -> Result<String> {

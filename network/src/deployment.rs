@@ -81,7 +81,9 @@ impl Deployment {
 
     /// Finds a file's network, even if its announcement is missing or broken.
     pub fn of(planner: &mut Planner, spec: &Spec) -> Result<Self> {
-        let spec = &*spec.on(planner.target_chain());
+        let chain = planner.target_chain();
+        let spec = &*spec.on(chain);
+        prefetch_layout(planner, spec.layout(), chain, |kind| !kind.is_on_l1())?;
         crate::spec_file::check_target(planner, spec)?;
         let center = spec.layout().contract(Kind::Center);
         require!(
@@ -112,11 +114,7 @@ impl Deployment {
 
         if let Some(layout) = layout {
             for on in BTreeSet::from_iter(reachable_l1.into_iter().chain([chain])) {
-                let kinds = Kind::ALL.iter().filter(|kind| chain_of(**kind) == Some(on));
-                let mut contracts = Vec::from_iter(kinds.map(|kind| layout.contract(*kind)));
-                let revised = REVISED.into_iter().filter(|kind| chain_of(*kind) == Some(on));
-                contracts.extend(revised.map(|kind| layout.revision(kind, 2)));
-                prefetch::contracts(planner.fork(on)?.remote(), layout.address(Kind::Deployer), &contracts);
+                prefetch_layout(planner, layout, on, |kind| chain_of(kind) == Some(on))?;
             }
         }
         let mut revised = Vec::new();
@@ -220,6 +218,15 @@ impl Deployment {
     pub(crate) fn origin(&self, planner: &mut Planner, contract: Contract) -> Result<Option<Origin>> {
         self.layout.map_or(Ok(None), |layout| Origin::read(planner, layout, contract))
     }
+}
+
+/// Reads the contracts of the kinds that are on a chain, and their second revisions.
+fn prefetch_layout(planner: &mut Planner, layout: Layout, chain: u64, is_on: impl Fn(Kind) -> bool) -> Result<()> {
+    let first = Kind::ALL.iter().filter(|kind| is_on(**kind)).map(|kind| layout.contract(*kind));
+    let second = REVISED.into_iter().filter(|kind| is_on(*kind)).map(|kind| layout.revision(kind, 2));
+    let contracts = Vec::from_iter(first.chain(second));
+    prefetch::contracts(planner.fork(chain)?.remote(), layout.address(Kind::Deployer), &contracts);
+    Ok(())
 }
 
 /// The deployed revisions of a contract, in order.

@@ -29,7 +29,11 @@ pub const ARB_SYS: Address = Address::with_last_byte(0x64);
 /// RETURN`.
 const BLOCK_NUMBER: [u8; 7] = [0x43, 0x5f, 0x52, 0x60, 32, 0x5f, 0xf3];
 
+/// A contract's settings are in its first slots, so this many are read together.
+const FIRST_SLOTS: usize = 16;
+
 /// A chain's state at one block.
+#[derive(Clone)]
 pub struct Remote {
     pub rpc: Arc<Rpc>,
     pub head: Header,
@@ -82,7 +86,13 @@ impl DatabaseRef for Remote {
     }
 
     fn storage_ref(&self, address: Address, slot: U256) -> Result<U256> {
-        Ok(self.request(Request::storage(address, slot, at(self.head.hash)))?)
+        let read = |slot| Request::storage(address, slot, at(self.head.hash));
+        let index: usize = slot.saturating_to();
+        if index >= FIRST_SLOTS {
+            return Ok(self.request(read(slot))?);
+        }
+        let answers = self.request_all((0..FIRST_SLOTS).map(|slot| read(U256::from(slot))).collect());
+        Ok(self.rpc.decode(answers.into_iter().nth(index))?)
     }
 
     fn block_hash_ref(&self, number: u64) -> Result<B256> {
@@ -113,6 +123,7 @@ impl Outcome {
     }
 }
 
+#[derive(Clone)]
 pub struct Fork {
     db: CacheDB<Remote>,
     modified: bool,

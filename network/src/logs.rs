@@ -3,14 +3,12 @@
 use std::time::{Duration, Instant};
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::Address;
 use alloy::sol_types::SolEvent;
 use ditto_chain::{Header, LogFilter, Pager};
 use tokio::runtime::Handle;
 
 use crate::contracts::Contract;
 use crate::error::Result;
-use crate::fork::Remote;
 use crate::planner::Planner;
 
 /// Time between two lines about a long search.
@@ -24,7 +22,7 @@ pub fn events<E: SolEvent>(planner: &mut Planner, contract: Contract, from: u64)
     }
     let remote = planner.fork(contract.chain)?.remote();
     let Header { number: to, hash, .. } = remote.head;
-    let mut filter = filter_since::<E>(remote, contract.address, from);
+    let mut filter = LogFilter::new([contract.address]).topic([E::SIGNATURE_HASH]).in_blocks(from.min(to)..=to);
     let mut pager = Pager::default();
     let mut reported = Instant::now();
     let mut events = Vec::new();
@@ -40,22 +38,6 @@ pub fn events<E: SolEvent>(planner: &mut Planner, contract: Contract, from: u64)
     Ok(events)
 }
 
-/// Makes the first requests of [`events`], which meets their errors again.
-pub(crate) async fn prefetch<E: SolEvent>(remote: &Remote, contract: Address, from: u64) {
-    let Header { number, hash, .. } = remote.head;
-    let filter = filter_since::<E>(remote, contract, from);
-    let mut pager = Pager::default();
-    let _answers = tokio::join!(
-        ditto_chain::has_pruned_logs(&remote.rpc, from, number),
-        pager.first(&remote.rpc, BlockNumHash::new(number, hash), &filter),
-    );
-}
-
-fn filter_since<E: SolEvent>(remote: &Remote, contract: Address, from: u64) -> LogFilter {
-    let to = remote.head.number;
-    LogFilter::new([contract]).topic([E::SIGNATURE_HASH]).in_blocks(from.min(to)..=to)
-}
-
 /// Whether the endpoint omits logs from this block on.
 pub fn are_pruned(planner: &mut Planner, chain: u64, from: u64) -> Result<bool> {
     let remote = planner.fork(chain)?.remote();
@@ -64,11 +46,8 @@ pub fn are_pruned(planner: &mut Planner, chain: u64, from: u64) -> Result<bool> 
 
 /// The first block that is at most `age` seconds old.
 pub fn block_of_age(planner: &mut Planner, chain: u64, age: u64) -> Result<u64> {
-    Handle::current().block_on(find_block_of_age(planner.fork(chain)?.remote(), age))
-}
-
-pub(crate) async fn find_block_of_age(remote: &Remote, age: u64) -> Result<u64> {
+    let remote = planner.fork(chain)?.remote();
     let too_old = remote.head.timestamp.saturating_sub(age.saturating_add(1));
-    let last = ditto_chain::block_at(&remote.rpc, remote.head.number, too_old).await?;
+    let last = Handle::current().block_on(ditto_chain::block_at(&remote.rpc, remote.head.number, too_old))?;
     Ok(last.map_or(0, |last| last + 1))
 }

@@ -25,7 +25,7 @@ use crate::{decode, govern, logs};
 /// A proposal lapses this long after it became due.
 pub(crate) const LAPSE: u64 = 7 * DAY;
 /// The longest settling time, and the week after it.
-pub(crate) const OLDEST_PROPOSAL: u64 = 30 * DAY + LAPSE;
+const OLDEST_PROPOSAL: u64 = 30 * DAY + LAPSE;
 
 #[derive(Debug, Serialize)]
 pub struct Pending {
@@ -87,8 +87,28 @@ impl Pending {
     }
 }
 
+type Search = fn(&mut Scan<'_>) -> Result<()>;
+
+/// Every contract may have an owner.
+const OWNERSHIP: Search = |scan| scan.ownership();
+const SEARCHES: &[(Kind, Search)] = &[
+    (Kind::Obls, |scan| scan.sets()),
+    (Kind::Center, |scan| scan.task_definitions()),
+    (Kind::Center, |scan| scan.announcement()),
+    (Kind::Module, |scan| scan.hook()),
+    (Kind::Hook, |scan| scan.service_fee()),
+    (Kind::Fees, |scan| scan.terms()),
+    (Kind::Fees, |scan| scan.vault_fees()),
+    (Kind::Handler, |scan| scan.handler()),
+    (Kind::Rewards, |scan| scan.rewards()),
+    (Kind::Challenges, |scan| scan.challenges()),
+    (Kind::L1Obls, |scan| scan.sets()),
+    (Kind::Avs, |scan| scan.slasher()),
+    (Kind::Avs, |scan| scan.announced_calls()),
+    (Kind::Slasher, |scan| scan.targets()),
+];
+
 pub fn list(planner: &mut Planner, deployment: &Deployment) -> Result<Vec<Pending>> {
-    let mut all = Vec::new();
     let mut contracts: Vec<Contract> = deployment.all().collect();
     // Vaults keep their DittoEntryPoint and its fees, whichever one governance announces.
     if let Some(fees) = deployment.layout.map(|layout| layout.contract(Kind::Fees))
@@ -97,42 +117,23 @@ pub fn list(planner: &mut Planner, deployment: &Deployment) -> Result<Vec<Pendin
     {
         contracts.push(fees);
     }
+    let mut searches = Vec::new();
     for contract in contracts {
+        searches.push((contract, OWNERSHIP));
+        let of_kind = SEARCHES.iter().filter(|(kind, _)| *kind == contract.kind);
+        searches.extend(of_kind.map(|&(_, search)| (contract, search)));
+    }
+    let found = planner.concurrently(&searches, |planner, &(contract, search)| {
         let now = planner.head(contract.chain)?.timestamp;
         let mut scan = Scan { planner, deployment, contract, now, found: Vec::new() };
-        scan.ownership()?;
-        match contract.kind {
-            Kind::Obls | Kind::L1Obls => scan.sets()?,
-            Kind::Center => {
-                scan.task_definitions()?;
-                scan.announcement()?;
-            }
-            Kind::Module => scan.hook()?,
-            Kind::Hook => scan.service_fee()?,
-            Kind::Fees => {
-                scan.terms()?;
-                scan.vault_fees()?;
-            }
-            Kind::Handler => scan.handler()?,
-            Kind::Rewards => scan.rewards()?,
-            Kind::Challenges => scan.challenges()?,
-            Kind::Avs => {
-                scan.slasher()?;
-                scan.announced_calls()?;
-            }
-            Kind::Slasher => scan.targets()?,
-            _ => {}
-        }
-        all.extend(
-            scan.found
-                .into_iter()
-                .map(|change| Pending { due: change.apply.is_some() && change.from <= now, ..change }),
-        );
-    }
+        search(&mut scan)?;
+        let with_due = |change: Pending| Pending { due: change.apply.is_some() && change.from <= now, ..change };
+        Ok(Vec::from_iter(scan.found.into_iter().map(with_due)))
+    })?;
     if let Some(chain) = deployment.unreachable_l1 {
         planner.note(format!("changes on L1 are not listed; give a node of chain {chain} with `--l1-url`"));
     }
-    Ok(all)
+    Ok(found.into_iter().flatten().collect())
 }
 
 /// Collects one contract's pending changes.

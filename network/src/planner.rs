@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
+use std::panic::resume_unwind;
 
 use alloy::primitives::{Address, U256, keccak256};
 use alloy::sol_types::SolCall;
@@ -25,6 +26,8 @@ use crate::units::{DAY, date};
 
 /// Longer than every delay in the contracts.
 const HORIZON: u64 = 90 * DAY;
+/// Most parts that [`Planner::concurrently`] runs at the same time.
+const THREADS: usize = 64;
 
 pub struct Planner {
     endpoints: Endpoints,
@@ -53,6 +56,65 @@ impl Planner {
             }
         }
         Ok((value, plan))
+    }
+
+    /// A planner with an empty plan, on copies of these forks. The copies share their requests and answers.
+    pub(crate) fn branch(&mut self) -> Result<Self> {
+        // Otherwise each branch could fork at another block.
+        for chain in self.endpoints.chains() {
+            self.fork(chain)?;
+        }
+        Ok(Self { endpoints: self.endpoints.clone(), forks: self.forks.clone(), plan: Plan::default() })
+    }
+
+    /// Runs `part` for each item, with the same results, notes and steps as a loop. The parts run at the same time, so that
+    /// their reads share round trips. Those from the first one with a step on run again, in order.
+    pub(crate) fn concurrently<I: Sync, T: Send>(
+        &mut self,
+        items: &[I],
+        part: impl Fn(&mut Self, &I) -> Result<T> + Sync,
+    ) -> Result<Vec<T>> {
+        let mut values = Vec::new();
+        for items in items.chunks(THREADS) {
+            let mut is_changed = false;
+            for (item, (result, plan)) in items.iter().zip(self.on_branches(items, &part)?) {
+                is_changed |= !plan.steps.is_empty();
+                if is_changed {
+                    values.push(part(self, item)?);
+                    continue;
+                }
+                self.plan.losses.extend(plan.losses);
+                for note in plan.notes {
+                    self.note(note);
+                }
+                values.push(result?);
+            }
+        }
+        Ok(values)
+    }
+
+    fn on_branches<I: Sync, T: Send>(
+        &mut self,
+        items: &[I],
+        part: &(impl Fn(&mut Self, &I) -> Result<T> + Sync),
+    ) -> Result<Vec<(Result<T>, Plan)>> {
+        let runtime = &Handle::current();
+        std::thread::scope(|scope| {
+            let mut threads = Vec::new();
+            for item in items {
+                let mut branch = self.branch()?;
+                threads.push(scope.spawn(move || {
+                    let _context = runtime.enter();
+                    let result = part(&mut branch, item);
+                    (result, branch.plan)
+                }));
+            }
+            Ok(threads.into_iter().map(|thread| thread.join().unwrap_or_else(|panic| resume_unwind(panic))).collect())
+        })
+    }
+
+    pub(crate) fn steps(&self) -> &[Step] {
+        &self.plan.steps
     }
 
     pub(crate) fn target_chain(&self) -> u64 {

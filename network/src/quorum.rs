@@ -38,8 +38,8 @@ pub(crate) fn weaknesses(
     rule: &TaskDefinition,
     whitelist: Option<&[Address]>,
 ) -> Result<Vec<Weakness>> {
-    let mut voters = Vec::new();
-    for member in members.iter().filter(|member| member.power >= rule.minimumAttesterPower) {
+    let members = Vec::from_iter(members.iter().filter(|member| member.power >= rule.minimumAttesterPower));
+    let voters = planner.concurrently(&members, |planner, member| {
         let controller = member.controller;
         let operator = planner.read(obls, OBLS::operatorOfCall { controller })?;
         let standing = if operator.jailed {
@@ -51,8 +51,8 @@ pub(crate) fn weaknesses(
         } else {
             Standing::Present
         };
-        voters.push(Voter { controller, power: member.power.to(), standing });
-    }
+        Ok(Voter { controller, power: member.power.to(), standing })
+    })?;
     Ok(find_weaknesses(rule, &voters))
 }
 

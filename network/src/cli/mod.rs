@@ -48,8 +48,8 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
             apply(&common, prerequisites, &Delivery { accepted: accept, ..delivery }, Load::default()).await?
         }
         Command::Check => {
-            let mut findings = common.inspect(check::run).await?;
-            findings.extend(common.drift().await?);
+            let file = common.checked_file()?;
+            let findings = common.inspect(move |planner, network| check::run(planner, network, file.as_ref())).await?;
             if !ditto_service::doctor::show(&findings, common.json) {
                 return Ok(ExitCode::FAILURE);
             }

@@ -7,8 +7,7 @@ use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, bail, ensure};
 use ditto_chain::RpcUrl;
 use ditto_keys::keystore::{KeyKind, SecretSource};
-use ditto_network::{Deployment, Endpoints, Kind, Planner, Result, Spec, Wallet, safe_files, setup, spec_file};
-use ditto_service::doctor::{Finding, Findings};
+use ditto_network::{Deployment, Endpoints, Kind, Planner, Result, Spec, Wallet, check, safe_files, spec_file};
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -72,32 +71,15 @@ impl Common {
         self.read(|planner| find(planner).and_then(|deployment| read(planner, &deployment))).await
     }
 
-    /// Compares the chain with the file, if one describes this network. Only a file that the user has named makes a
-    /// difference a failure.
-    pub async fn drift(&self) -> anyhow::Result<Vec<Finding>> {
-        let mut findings = Findings::default();
+    /// The file with which `check` compares the chain, if one describes this network.
+    pub fn checked_file(&self) -> anyhow::Result<Option<check::File>> {
         let name = self.file().display().to_string();
-        let spec = match self.spec() {
-            Ok(spec) => spec,
-            Err(error) if self.file.as_ref().is_some_and(|file| file.exists()) => return Err(error),
+        match self.spec() {
+            Ok(spec) => Ok(Some(check::File { name, spec, is_named: self.file.is_some() })),
+            Err(error) if self.file.as_ref().is_some_and(|file| file.exists()) => Err(error),
             // `--contract-addr` replaces a missing file, and the default one may describe another network.
-            Err(_) => return Ok(Vec::new()),
-        };
-        let plan = move |planner: &mut Planner| setup::plan(planner, &spec, std::path::Path::new(""));
-        let detail = match Planner::run(&self.connect().await?, plan).await {
-            Ok(((), plan)) => plan.steps.iter().map(|step| step.what.as_str()).collect::<Vec<_>>().join("; "),
-            Err(error) => error.to_string(),
-        };
-        let differs = format!("it differs from the chain: {detail}");
-        let fix = "see `ditto-network plan`";
-        if detail.is_empty() {
-            findings.ok("file", name, "it matches the chain");
-        } else if self.file.is_some() {
-            findings.fail("file", name, differs, fix);
-        } else {
-            findings.warn("file", name, differs, fix);
+            Err(_) => Ok(None),
         }
-        Ok(findings.list())
     }
 
     pub async fn govern(

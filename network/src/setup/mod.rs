@@ -27,6 +27,8 @@ use crate::{announcement, govern, quorum, spec_file};
 pub(crate) use base::NO_OPERATORS;
 use deploy::Setup;
 
+type Part<'a> = &'a (dyn Fn(&mut Setup<'_>) -> Result<()> + Sync);
+
 /// Plans everything that is missing. `entry_point` is the EntryPoint's artifact, read only if the chain lacks it.
 pub fn plan(planner: &mut Planner, spec: &Spec, entry_point: &Path) -> Result<()> {
     let chain = planner.target_chain();
@@ -47,24 +49,32 @@ fn plan_target(planner: &mut Planner, spec: &Spec, entry_point: &Path) -> Result
             .note("this founds a new network; to change an existing one, restore its `founder` and `network.name`"),
     }
     spec_file::validate(spec)?;
-    prerequisites::check(planner, spec)?;
-    let setup = &mut Setup { planner, spec, layout: spec.layout() };
-    prerequisites::entry_point(setup, entry_point)?;
-    base::plan(setup)?;
-    vaults::plan(setup)?;
-    replace::check(setup)?;
-    stake::plan(setup)?;
-    incentives::rewards(setup)?;
-    incentives::service_fee(setup)?;
-    incentives::challenges(setup)?;
-    incentives::stakers(setup)?;
-    stake::activate(setup)?;
-    // Last, so that nodes never see the address of a missing contract.
-    announcement::plan(planner, spec)?;
+    let parts: [Part<'_>; 13] = [
+        &|setup: &mut Setup<'_>| prerequisites::check(setup.planner, spec),
+        &|setup: &mut Setup<'_>| prerequisites::entry_point(setup, entry_point),
+        &base::plan,
+        &vaults::plan,
+        &replace::check,
+        &stake::plan,
+        &incentives::rewards,
+        &incentives::service_fee,
+        &incentives::challenges,
+        &incentives::stakers,
+        &stake::activate,
+        // After the deployments, so that nodes never see the address of a missing contract.
+        &|setup: &mut Setup<'_>| announcement::plan(setup.planner, spec),
+        &note_quorum,
+    ];
+    planner.concurrently(&parts, |planner, part| part(&mut Setup { planner, spec, layout: spec.layout() }))?;
+    Ok(())
+}
+
+fn note_quorum(setup: &mut Setup) -> Result<()> {
+    let spec = setup.spec;
     let Some(rule) = spec.task_definitions.get(&spec.network.task_definition).map(base::definition) else {
         return Ok(());
     };
-    quorum::note(planner, spec.layout().contract(Kind::Obls), &rule, spec.p2p.whitelist.as_deref())
+    quorum::note(setup.planner, setup.layout.contract(Kind::Obls), &rule, spec.p2p.whitelist.as_deref())
 }
 
 /// As [`govern::power`]. With the first operator set, also plans the settling time that later sets wait for.
