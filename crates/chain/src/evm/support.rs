@@ -36,11 +36,11 @@ impl Evm {
         block: B256,
     ) -> Result<OwnCalls, RpcError> {
         let shape = |cause: &str| RpcError::shape(self.chain, cause);
-        let header = ask(Request::anchored_header(block)).await?;
+        let source = self.source(endpoints);
+        let (header, client) = futures::join!(ask(Request::anchored_header(block)), detect_client(&source, block));
+        let header = header?;
         let header = &Block::read(header.get()).ok_or_else(|| shape("the header is missing fields that calls need"))?;
-        let client = detect_client(&self.source(endpoints), block)
-            .await
-            .map_err(|cause| shape(&format!("cannot detect its client software: {cause}")))?;
+        let client = client.map_err(|cause| shape(&format!("cannot detect its client software: {cause}")))?;
         let rules = match client {
             Client::Anvil(fork) => Rules::anvil(self.chain, fork),
             Client::Other => match Rules::of(self.chain, header) {
@@ -52,17 +52,19 @@ impl Evm {
         // The size of the largest state request.
         let slots: Vec<_> =
             (0..ENTRIES_PER_REQUEST).map(|slot| (Address::repeat_byte(0xd1), U256::from(slot))).collect();
-        match decode::<Bytes>(self.chain, ask(slots_request(READER, &slots, block)).await) {
+        let proof = Request::new("eth_getProof", &json!([Address::ZERO, [], at(block)])).anchored(Anchor::Hash(block));
+        let (state, probe, proof) =
+            futures::join!(ask(slots_request(READER, &slots, block)), ask(self.fork.request(block)), ask(proof));
+        match decode::<Bytes>(self.chain, state) {
             Ok(values) if values.len() == 32 * slots.len() => {}
             Ok(_) => return Ok(OwnCalls::NoState(shape("it ignores state overrides"))),
             Err(error) => return Ok(OwnCalls::NoState(error)),
         }
-        match decode::<B256>(self.chain, ask(self.fork.request(block)).await) {
+        match decode::<B256>(self.chain, probe) {
             Ok(probe_result) if self.fork.confirms(rules, header, probe_result) => {}
             Ok(_) => return Ok(OwnCalls::UnknownRules),
             Err(error) => return Ok(OwnCalls::NoState(error)),
         }
-        let proof = Request::new("eth_getProof", &json!([Address::ZERO, [], at(block)])).anchored(Anchor::Hash(block));
-        Ok(OwnCalls::Run { proofs: decode::<Proof>(self.chain, ask(proof).await).map(drop) })
+        Ok(OwnCalls::Run { proofs: decode::<Proof>(self.chain, proof).map(drop) })
     }
 }

@@ -90,8 +90,9 @@ async fn check_endpoint(
     alone.limits.retries = 0;
     let mut findings = Findings::default();
     let what = format!("chain {id}, node {index}");
-    let rpc = match Rpc::new(id, &alone) {
-        Ok(rpc) => rpc,
+    // The second client demands proofs of its answers' blocks.
+    let (rpc, proving) = match Rpc::new(id, &alone).and_then(|rpc| Ok((rpc, Rpc::new(id, &alone)?))) {
+        Ok(clients) => clients,
         Err(error) => {
             findings.fail(SECTION, what.clone(), error.to_string(), format!("Correct `chains.{id}.rpc`."));
             return EndpointReport::unusable(what, findings);
@@ -132,15 +133,25 @@ async fn check_endpoint(
     } else {
         findings.ok(SECTION, what.clone(), detail);
     }
-    check_methods(&mut findings, &rpc, &what, &head, contracts).await;
-    let gas_cap = limits::gas_cap(&mut findings, &rpc, &what, head.hash).await;
+    let [mut methods, mut calls, mut depth, mut proof]: [Findings; 4] = Default::default();
+    futures::join!(
+        check_methods(&mut methods, &rpc, &what, &head, contracts),
+        check_calls(&mut calls, &rpc, &what, &head, chain.evm.calls),
+        limits::state_depth(&mut depth, &rpc, &what, head.number),
+        check_block_proof(&mut proof, proving, &what, chain),
+    );
+    findings.extend([methods, calls, depth, proof].into_iter().flat_map(Findings::list).collect());
+    EndpointReport { label: what, findings, head: Some(head), stalled: stall.is_some() }
+}
+
+async fn check_calls(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, calls: CallsAt) {
+    // Operators ask at the pin, and some nodes prove only their head.
+    let parent = rpc.header(head.number.saturating_sub(1).into());
+    let (gas_cap, parent) = futures::join!(limits::gas_cap(findings, rpc, what, head.hash), parent);
     // The test of the chain's rules needs this much gas. With less, the node would seem to have had a fork.
     if gas_cap.is_none_or(|cap| cap >= MAX_TX_GAS_LIMIT_OSAKA) {
-        check_own_calls(&mut findings, &rpc, &what, &head, chain.evm.calls).await;
+        check_own_calls(findings, rpc, what, parent.map_or(head.hash, |parent| parent.hash), calls).await;
     }
-    limits::state_depth(&mut findings, &rpc, &what, head.number).await;
-    check_block_proof(&mut findings, rpc, &what, chain).await;
-    EndpointReport { label: what, findings, head: Some(head), stalled: stall.is_some() }
 }
 
 /// Reads state as operators do, with the proof of its block.
@@ -194,7 +205,8 @@ async fn check_methods(
     let block = at(head.hash);
     let mut supported = Vec::new();
     let pair = vec![Request::chain_id(), Request::balance(UNUSED_ADDRESS, block)];
-    let answers = rpc.ask_all(pair).await;
+    let call = EthCall::new(UNUSED_ADDRESS, []);
+    let (answers, called) = futures::join!(rpc.ask_all(pair), rpc.execute(&call, block));
     match answers.into_iter().find_map(Result::err) {
         None => supported.push("batches"),
         Some(error) => {
@@ -214,8 +226,7 @@ async fn check_methods(
         let fix = format!("{write}. A node that takes more answers a slot's reads sooner.");
         findings.warn(SECTION, what, format!("it takes {taken} requests in a batch; {configured} are configured"), fix);
     }
-    let call = EthCall::new(UNUSED_ADDRESS, []);
-    match rpc.execute(&call, block).await {
+    match called {
         Ok(_) => supported.push("eth_call by block hash"),
         Err(error) => {
             let fix = "Use a node that takes EIP-1898 block ids in eth_call.";
@@ -228,7 +239,14 @@ async fn check_methods(
         return;
     };
     let with_code = StateOverrides::default().with_code(UNUSED_ADDRESS, &ANSWERS_42);
-    match rpc.ask_for::<Bytes>(Request::execute_with(&call, block, &with_code)).await {
+    let wanted = LOG_RANGE.min(rpc.limits().log_blocks.max(1));
+    let mut code_findings = Findings::default();
+    let (overridden, log_range, ()) = futures::join!(
+        rpc.ask_for::<Bytes>(Request::execute_with(&call, block, &with_code)),
+        find_log_range(rpc, contracts.registry, head.number, wanted),
+        check_code(&mut code_findings, rpc, what, head, contracts),
+    );
+    match overridden {
         Ok(answer) if answer.last() == Some(&42) && answer.len() == 32 => supported.push("state overrides"),
         Ok(answer) => {
             let fix = "Dry runs override contract code: use a node that takes state overrides in eth_call.";
@@ -239,8 +257,7 @@ async fn check_methods(
             findings.fail(SECTION, what, format!("state overrides in eth_call: {error}"), fix);
         }
     }
-    let wanted = LOG_RANGE.min(rpc.limits().log_blocks.max(1));
-    let logs = match find_log_range(rpc, contracts.registry, head.number, wanted).await {
+    let logs = match log_range {
         Ok((blocks, None)) => Some(format!("eth_getLogs over {blocks} blocks")),
         Ok((blocks, Some(refusal))) => {
             let detail = format!("eth_getLogs over {wanted} blocks: {refusal}. Over {blocks} blocks it works");
@@ -256,29 +273,38 @@ async fn check_methods(
     };
     supported.extend(logs.as_deref());
     findings.ok(SECTION, what, format!("can do {}", supported.join(", ")));
-    for (name, address) in [
+    findings.extend(code_findings.list());
+}
+
+/// Checks that the configured contracts exist.
+async fn check_code(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, contracts: ContractsConfig) {
+    let named = [
         ("attestation_center", contracts.attestation_center),
         ("obls", contracts.obls),
         ("hook", contracts.hook),
         ("validator_module", contracts.validator_module),
         ("registry", contracts.registry),
         ("entry_point", contracts.entry_point),
-    ] {
-        let code = rpc.code(address, block).await;
-        if code.is_ok_and(|code| code.is_empty()) {
-            let fix = format!("Correct `chains.{}.contracts.{name}`; your network's announcement has it.", rpc.chain());
-            findings.fail(SECTION, what, format!("there is no contract at {address} ({name})"), fix);
+    ];
+    let answers = rpc.ask_all(named.iter().map(|(_, address)| Request::code(*address, at(head.hash))).collect()).await;
+    for ((name, address), answer) in named.into_iter().zip(answers) {
+        match rpc.decode::<Bytes>(Some(answer)) {
+            Ok(code) if code.is_empty() => {
+                let fix =
+                    format!("Correct `chains.{}.contracts.{name}`; your network's announcement has it.", rpc.chain());
+                findings.fail(SECTION, what, format!("there is no contract at {address} ({name})"), fix);
+            }
+            Ok(_) => {}
+            Err(error) => findings.skip(SECTION, what, format!("cannot read the code of {address} ({name}): {error}")),
         }
     }
 }
 
 /// Checks whether the node serves the state for local EVM calls. A failure matters only if they are configured.
-async fn check_own_calls(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, calls: CallsAt) {
+async fn check_own_calls(findings: &mut Findings, rpc: &Rpc, what: &str, block: B256, calls: CallsAt) {
     let is_configured = calls == CallsAt::Auto;
     let chain = rpc.chain();
-    // Operators ask at the pin, and some nodes prove only their head.
-    let parent = rpc.header(head.number.saturating_sub(1).into()).await;
-    match rpc.own_calls(parent.map_or(head.hash, |parent| parent.hash)).await {
+    match rpc.own_calls(block).await {
         Ok(OwnCalls::Run { proofs }) => match proofs {
             Err(error) if is_configured => {
                 let detail = format!("it does not prove the state on which calls run here (eth_getProof): {error}");

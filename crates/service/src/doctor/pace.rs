@@ -21,16 +21,23 @@ pub async fn examine(findings: &mut Findings, network: &NetworkConfig, chains: &
     for (id, head) in heads {
         let blocks = SAMPLE_BLOCKS.min(head.number);
         let Some(chain) = chains.get(id) else { continue };
-        // `chain::examine` reports the endpoints that are invalid or do not answer.
+        // `chain::examine` reports the endpoints that are invalid.
         let Ok(rpc) = Rpc::new(*id, chain) else { continue };
-        let Ok(earlier) = rpc.header((head.number - blocks).into()).await else { continue };
-        let block_ms = (blocks >= MIN_BLOCKS)
-            .then(|| head.timestamp.saturating_sub(earlier.timestamp).saturating_mul(1_000) / blocks);
+        let block_ms = match rpc.header((head.number - blocks).into()).await {
+            Ok(earlier) => (blocks >= MIN_BLOCKS)
+                .then(|| head.timestamp.saturating_sub(earlier.timestamp).saturating_mul(1_000) / blocks),
+            Err(error) => {
+                findings.skip(SECTION, format!("pace of chain {id}"), format!("cannot read an earlier block: {error}"));
+                None
+            }
+        };
         if *id == network.target_chain
             && let Some(contracts) = chain.contracts
-            && let Ok(seconds) = rpc.call(contracts.obls, &OBLS::graceSecondsCall {}, head.hash).await
         {
-            check_grace(findings, network, seconds, block_ms.unwrap_or_default());
+            match rpc.call(contracts.obls, &OBLS::graceSecondsCall {}, head.hash).await {
+                Ok(seconds) => check_grace(findings, network, seconds, block_ms.unwrap_or_default()),
+                Err(error) => findings.skip(SECTION, "grace time", format!("cannot read `graceSeconds`: {error}")),
+            }
         }
         let Some(block_ms) = block_ms else { continue };
         let lag = network.pin_times(*id, chain.pin_lag_seconds).announced_lag(u64::MAX);
