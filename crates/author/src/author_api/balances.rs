@@ -26,8 +26,11 @@ pub(crate) struct Balances {
 impl Balances {
     pub(crate) async fn read(network: &Network, account: Address) -> anyhow::Result<Self> {
         let Network { rpc, contracts, block, .. } = network;
-        let (deposit, ether) = cost::funds(rpc, contracts.entry_point, block.hash, account).await?;
-        let published = index::published(network, account).await?;
+        let (funds, published) = futures::join!(
+            cost::funds(rpc, contracts.entry_point, block.hash, account),
+            index::published(network, account)
+        );
+        let ((deposit, ether), published) = (funds?, published?);
         let mut named = assets::named(network, account, &published).await?;
         named.truncate(CANDIDATES);
         let held = assets::balances(network, account, &named).await?;

@@ -1,6 +1,7 @@
 //! The page about one workflow: what is wrong, what it does, what it may do, and what it moved.
 
 use alloy::primitives::{Address, U256};
+use ditto_chain::bindings::registry::WorkflowRegistry::workflowOfCall;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::CallRule;
 use ditto_evaluator::Code;
 use ditto_protocol::task::WorkflowId;
@@ -46,16 +47,16 @@ const MANY_RUNS: u64 = 1_000;
 pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> anyhow::Result<(String, Option<i64>)> {
     let _cache = Cache::open(network);
     let operator = operator::Report { runs: recent.of(id), failing_checks: Vec::new() };
-    let mut details = Details::read(&Scope::new(network, &Decoder::standard()), id, EXECUTIONS, operator).await?;
+    let standard = Decoder::standard();
+    let scope = Scope::new(network, &standard);
+    let (details, balances) =
+        futures::join!(Box::pin(Details::read(&scope, id, EXECUTIONS, operator)), Box::pin(read_balances(network, id)));
+    let (mut details, balances) = (details?, balances?);
     let summary = details.report.summary(network, &details.decoder).await;
     let report = &details.report;
     let status @ WorkflowStatus { found, .. } = &report.status;
     let session = SessionId::from(&found.workflow);
-    let (allowed, balances) = futures::join!(
-        Allowed::read(network, session, details.decoder.clone()),
-        Balances::read(network, session.account)
-    );
-    let (mut allowed, balances) = (allowed?, balances?);
+    let mut allowed = Allowed::read(network, session, details.decoder.clone()).await?;
     let now = network.block.timestamp;
     let code = published::code(network, found).await.and_then(|code| crate::model::restored::text_or_calls(&code));
     let (script, declared) = code.unwrap_or_default();
@@ -104,6 +105,11 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
         }
     };
     Ok((layout::document(&format!("Workflow {id}"), &body), status.next(network, 1).first().map(|next| next.at)))
+}
+
+async fn read_balances(network: &Network, id: WorkflowId) -> anyhow::Result<Balances> {
+    let workflow = network.rpc.call(network.contracts.registry, &workflowOfCall { id }, network.block.hash).await?;
+    Balances::read(network, workflow.account).await
 }
 
 fn render_header(details: &Details, now: u64, summary: &Summary, purpose: Option<&str>) -> Html {

@@ -67,8 +67,10 @@ pub(crate) async fn page(
         let opened = registry.insert(VaultRegistry::open(endpoints, *address).await?);
         all_vaults = owned::active(opened).await?.into_iter().map(|(vault, _)| vault).collect();
     }
-    let (mut found, mut is_complete) = directory.find_owned(network, owner, &all_vaults).await?;
-    match first_account(network, owner).await {
+    let (searched, first) =
+        futures::join!(directory.find_owned(network, owner, &all_vaults), Box::pin(first_account(network, owner)));
+    let (mut found, mut is_complete) = searched?;
+    match first {
         Ok(Some(first)) if !found.contains(&first) => found.push(first),
         Ok(_) => {}
         Err(error) => {

@@ -138,15 +138,19 @@ impl Pages {
         let mut block = nodes::block(&rpc, At::Latest).await?;
         let schedule = self.network.schedule();
         let slot = schedule.slot_at_ms(block.timestamp.saturating_mul(1_000)).unwrap_or_default();
-        block.rules = Rules::at(&self.network, Some(slot), self.pin_lag).with_data_fee(&rpc, block.hash).await;
-        match self.storage_price(block.hash).await {
+        let stored = self.first_block.load(Relaxed);
+        let (rules, price, first_block) = futures::join!(
+            Rules::at(&self.network, Some(slot), self.pin_lag).with_data_fee(&rpc, block.hash),
+            self.storage_price(block.hash),
+            ditto_chain::first_block(&rpc, &self.contracts, stored, (block.number, block.hash).into()),
+        );
+        block.rules = rules;
+        match price {
             Ok(price) => block.rules.storage = price,
             Err(_) => block.rules.lacks_prices = true,
         }
-        let stored = self.first_block.load(Relaxed);
-        let head = (block.number, block.hash).into();
         // If the search fails, logs are read from the stored block, and the next visit searches again.
-        let first_block = ditto_chain::first_block(&rpc, &self.contracts, stored, head).await.unwrap_or(stored);
+        let first_block = first_block.unwrap_or(stored);
         self.first_block.store(first_block, Relaxed);
         Ok(Network {
             operator: None,

@@ -47,22 +47,28 @@ struct Named {
 async fn in_publication(network: &Network, publication: &Publication) -> anyhow::Result<Named> {
     let workflow = &publication.workflow;
     let Network { rpc, contracts, block, .. } = network;
-    let mut permitted = Vec::from_iter(grant::published(network, workflow).await?.and_then(|(grant, _)| grant.token));
     let session = sessionOfCall { account: workflow.account, sessionKey: workflow.sessionKey };
-    if let Some(session) = optional(rpc.call(contracts.validator_module, &session, block.hash).await)? {
+    let limits = limitsOfCall { account: workflow.account, sessionKey: workflow.sessionKey };
+    let (granted, session, limits, code) = futures::join!(
+        grant::published(network, workflow),
+        rpc.call(contracts.validator_module, &session, block.hash),
+        rpc.call(contracts.validator_module, &limits, block.hash),
+        following::content(rpc, contracts.registry, block, workflow.codeHash),
+    );
+    let mut permitted = Vec::from_iter(granted?.and_then(|(grant, _)| grant.token));
+    if let Some(session) = optional(session)? {
         let policy = published::policy_of(network, session.policyHash).await?;
         permitted.extend(policy.iter().flat_map(|policy| &policy.rules).map(|rule| rule.target));
     }
     // Limits outlive their session. The module of 0.1 has none, and its accounts must be able to close.
-    let limits = limitsOfCall { account: workflow.account, sessionKey: workflow.sessionKey };
-    let limits = optional(rpc.call(contracts.validator_module, &limits, block.hash).await)?;
+    let limits = optional(limits)?;
     let mut written = in_text(&workflow.args);
     for rule in limits.iter().flat_map(|limits| &limits.rules) {
         permitted.push(rule.target);
         written.extend(&rule.recipients);
         written.extend(rule.arguments.iter().filter_map(|argument| as_address(argument.most)));
     }
-    let code = following::content(rpc, contracts.registry, block, workflow.codeHash).await?;
+    let code = code?;
     written.extend(in_text(&code));
     for call in declared_calls(&code).iter().flatten().flatten().filter(|call| MANAGER != call.to) {
         permitted.push(call.to.into());

@@ -15,6 +15,7 @@ use ditto_sandbox_api::Call;
 use ditto_workflow::curated::Follow;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
+use futures::{StreamExt, TryStreamExt, stream};
 
 use super::deadlines::{Version, is_due_by_clock, leaves_items_to_owner};
 use crate::chain::following::content;
@@ -29,6 +30,8 @@ use crate::model::payments::script;
 const MAX_VERSIONS: usize = 2_000;
 /// Pages that are searched for a cancellation: three months of Ethereum at the usual 10,000 blocks.
 const PAGES: usize = 64;
+/// The number of versions that are read at the same time.
+const CONCURRENCY: usize = 128;
 
 /// The calls of a sheet's rows.
 pub(super) type Sheet = BTreeMap<Key, Vec<Call>>;
@@ -63,15 +66,18 @@ impl Lineage {
         loop {
             ensure!(seen.len() <= MAX_VERSIONS, "the workflow has more than {MAX_VERSIONS} versions");
             let ids = Vec::from_iter(lineage.versions.keys().copied());
-            lineage.operations = operations_of_runs(network, account, &ids, runs).await?;
             let mut earlier = Vec::from_iter(lineage.versions.values().flat_map(Workflow::replaces).copied());
             earlier.retain(|id| seen.insert(*id));
+            earlier.sort_unstable();
+            let (operations, read) = futures::join!(
+                operations_of_runs(network, account, &ids, runs),
+                index::workflows(&network.rpc, network.contracts.registry, &network.block, &earlier),
+            );
+            lineage.operations = operations?;
             if earlier.is_empty() || beginnings(&lineage.operations).len() > runs {
                 return Ok(lineage);
             }
-            earlier.sort_unstable();
-            let read = index::workflows(&network.rpc, network.contracts.registry, &network.block, &earlier).await?;
-            let own = earlier.into_iter().zip(read).filter(|(_, workflow)| workflow.account == account);
+            let own = earlier.into_iter().zip(read?).filter(|(_, workflow)| workflow.account == account);
             lineage.versions.extend(own.map(|(id, workflow)| (id, Workflow::new(id, workflow, 0))));
         }
     }
@@ -99,30 +105,35 @@ impl Lineage {
         pace: &Pace,
         oldest: WorkflowId,
     ) -> anyhow::Result<Vec<Version>> {
-        let mut versions = Vec::new();
-        for (&id, workflow) in self.versions.range(oldest..) {
-            if workflow.has_events() {
-                continue;
-            }
-            let mut owes_until = Slot::MAX;
-            let has_due_times = is_due_by_clock(workflow) || self.with_lists.contains(&id);
-            if has_due_times && self.current == Some(id) {
-                owes_until = session_end(network, found).await?.map_or(Slot::MAX, |end| pace.slot_from(end));
-            }
-            if has_due_times && workflow.has_count() {
-                owes_until = owes_until.min(last_counted(network, id).await?);
-            }
-            // A time that cannot be read gives the affected runs `Stage::Unknown`.
-            let published_at = publication_time::exact(network, id).await.unwrap_or_default();
-            let end = self.end(network, id).await.or(Err(Unknown));
-            versions.push(Version {
-                workflow: Workflow { published_at, ..workflow.clone() },
-                end,
-                owes_until,
-                has_due_times,
-            });
+        let dated = self.versions.range(oldest..).filter(|(_, workflow)| !workflow.has_events());
+        let reads = Vec::from_iter(dated.map(|(_, workflow)| self.read_version(network, found, pace, workflow)));
+        stream::iter(reads).buffered(CONCURRENCY).try_collect().await
+    }
+
+    async fn read_version(
+        &self,
+        network: &Network,
+        found: &Registered,
+        pace: &Pace,
+        workflow: &Workflow,
+    ) -> anyhow::Result<Version> {
+        let id = workflow.id;
+        let mut owes_until = Slot::MAX;
+        let has_due_times = is_due_by_clock(workflow) || self.with_lists.contains(&id);
+        if has_due_times && self.current == Some(id) {
+            owes_until = session_end(network, found).await?.map_or(Slot::MAX, |end| pace.slot_from(end));
         }
-        Ok(versions)
+        if has_due_times && workflow.has_count() {
+            owes_until = owes_until.min(last_counted(network, id).await?);
+        }
+        let (published_at, end) = futures::join!(publication_time::exact(network, id), self.end(network, id));
+        // A time that cannot be read gives the affected runs `Stage::Unknown`.
+        Ok(Version {
+            workflow: Workflow { published_at: published_at.unwrap_or_default(), ..workflow.clone() },
+            end: end.or(Err(Unknown)),
+            owes_until,
+            has_due_times,
+        })
     }
 
     /// Reads the code of the versions from `oldest` on, and returns the sheets of those that pay one.
@@ -132,8 +143,11 @@ impl Lineage {
         oldest: WorkflowId,
     ) -> anyhow::Result<BTreeMap<WorkflowId, Sheet>> {
         let mut sheets = BTreeMap::new();
-        for (id, version) in self.versions.range(oldest..) {
-            let code = content(&network.rpc, network.contracts.registry, &network.block, version.code_hash).await?;
+        let Network { rpc, contracts, block, .. } = network;
+        let hashes = self.versions.range(oldest..).map(|(_, version)| version.code_hash);
+        let reads = Vec::from_iter(hashes.map(|hash| content(rpc, contracts.registry, block, hash)));
+        let codes: Vec<_> = stream::iter(reads).buffered(CONCURRENCY).try_collect().await?;
+        for ((id, version), code) in self.versions.range(oldest..).zip(codes) {
             sheets.extend(sheet(&code).map(|sheet| (*id, sheet)));
             if leaves_items_to_owner(version) && (script::may_return_list(&code) || Follow::read(&code).is_some()) {
                 self.with_lists.insert(*id);
