@@ -17,13 +17,15 @@ mod workers;
 
 use alloy::hex::encode_prefixed;
 use clap::Args;
-use ditto_chain::Head;
+use ditto_chain::{Head, RpcUrl};
 use ditto_config::Loaded;
 use ditto_host::terminal::with_causes;
 use ditto_p2p::P2pConfig;
+use ditto_protocol::network::announced_route;
 use ditto_service::doctor::{
     Finding, Findings, Listener, chain, clock, config, disk, network, pace, ports, resolver, show, storage,
 };
+use ditto_settlement::config::SubmissionConfig;
 use ditto_settlement::{Role, contracts_check, edition_check, examine_latency, fee_check, signer_check};
 
 use super::executor::{ExecutorTarget, settings};
@@ -126,7 +128,7 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>, requires_votes:
     }
     findings.extend(chain_findings.list());
     let head = heads.get(&config.network.target_chain);
-    let ((registry, ()), (times, ()), (rules, ()), (membership, wrong_signer), (stake, ())) = tokio::join!(
+    let ((registry, ()), (times, ()), (rules, ()), (membership, wrong_signer), (stake, ()), (both, ()), submission) = tokio::join!(
         findings.separately(async |findings| {
             if let Some(head) = head {
                 registry::examine(findings, &config, head.number).await;
@@ -145,18 +147,21 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>, requires_votes:
         }),
         findings.separately(async |findings| {
             stake::examine(findings, &config, trusted_keys, &heads).await;
+        }),
+        findings.separately(async |findings| {
             if node_answers && let Some(keys) = trusted_keys {
                 both_chains::examine(findings, &config, keys).await;
             }
         }),
+        async { if node_answers { standby_submission(&config).await } else { None } },
     );
     findings.extend([registry, times, rules].concat());
     // This measures the endpoint, so no other check runs meanwhile.
     if let Some(head) = head {
-        let submission = config.standby.enabled.then_some(&config.standby.submission);
+        let submission = submission.as_ref();
         examine_latency(&mut findings, Role::Operator, &config.network, &config.chains, submission, head).await;
     }
-    findings.extend([membership, stake].concat());
+    findings.extend([membership, stake, both].concat());
     workers::examine(&mut findings, &config).await;
     if let Some(target) = ExecutorTarget::of(&config) {
         let signer = if wrong_signer { None } else { keys.as_ref().map(|keys| keys.signer.address()) };
@@ -166,17 +171,31 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>, requires_votes:
     findings.list()
 }
 
+/// The standby's settings, with the announced builders if it has no route of its own. Otherwise the check of the latency,
+/// which runs alone, would have to read the announcement.
+async fn standby_submission(config: &OperatorConfig) -> Option<SubmissionConfig> {
+    let mut submission = config.standby.enabled.then(|| config.standby.submission.clone())?;
+    if submission.builders.is_none()
+        && submission.rpc.is_empty()
+        && let Some(network) = edition_check::with_announcement(&config.network, &config.chains).await
+        && let Some(route) = announced_route(&network.adopted)
+    {
+        submission.builders = Some(route.builders.into_iter().map(RpcUrl::from).collect());
+    }
+    Some(submission)
+}
+
 /// The network's rules and contracts.
 async fn examine_network(findings: &mut Findings, config: &OperatorConfig, head: &Head, is_stopped: bool) {
     let OperatorConfig { network, chains, standby, .. } = config;
-    let ((rules, ()), (contracts, ()), (announced, ()), (fees, ())) = tokio::join!(
+    let ((rules, ()), (contracts, ()), (edition, ()), (announced, ()), (history, ()), (fees, ())) = tokio::join!(
         findings.separately(async |findings| network::examine(findings, config.shared(), &config.p2p).await),
         findings.separately(async |findings| {
             contracts_check::examine(findings, network.target_chain, chains, head).await;
-            edition_check::examine(findings, network, chains).await;
         }),
+        findings.separately(async |findings| edition_check::examine(findings, network, chains).await),
+        findings.separately(async |findings| announced_chains::examine(findings, config).await),
         findings.separately(async |findings| {
-            announced_chains::examine(findings, config).await;
             // A running operator reports this itself.
             if is_stopped {
                 announcements::examine(findings, config).await;
@@ -190,5 +209,5 @@ async fn examine_network(findings: &mut Findings, config: &OperatorConfig, head:
             }
         }),
     );
-    findings.extend([rules, contracts, announced, fees].concat());
+    findings.extend([rules, contracts, edition, announced, history, fees].concat());
 }
