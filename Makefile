@@ -77,7 +77,7 @@ first-workflow: programs
 
 # The second tier.
 
-CI := lint integration files successor
+CI := lint integration files successor round-trips
 .PHONY: ci
 ci: $(CI) ## what .ci/run checks after `make test`
 
@@ -116,6 +116,11 @@ files: setup-scenarios programs
 .PHONY: successor
 successor: setup-scenarios programs
 	$(PYTHON) -m scenarios.jobs.successor
+
+# The budgets of docs/design/performance.md, "Commands at a remote endpoint". The targets are those of `integration`.
+.PHONY: round-trips
+round-trips: programs
+	STORY="round trips" cargo test --workspace --test '*' --quiet -- $(IGNORED) --exact users_share_a_network
 
 # The third tier.
 

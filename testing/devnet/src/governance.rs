@@ -44,6 +44,14 @@ impl Governance {
         serde_json::from_value(self.file.lock().clone()).context("the network's file")
     }
 
+    /// The network's file, as `ditto-network` reads it.
+    ///
+    /// # Errors
+    /// When TOML cannot express a value.
+    pub fn file_text(&self) -> anyhow::Result<String> {
+        toml::to_string(&*self.file.lock()).context("the network's file")
+    }
+
     pub(crate) fn address(&self, kind: Kind) -> anyhow::Result<Address> {
         Ok(self.spec()?.layout().address(kind))
     }

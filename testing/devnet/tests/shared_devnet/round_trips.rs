@@ -1,73 +1,260 @@
-//! The round trips for which commands wait, for a small account and a large one.
+//! The round trips for which commands and pages wait, for a small account and a large one: docs/design/performance.md.
 
+use std::collections::BTreeSet;
+use std::fs;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use alloy::primitives::Address;
+use alloy::providers::Provider;
+use alloy::rpc::types::TransactionRequest;
+use axum::Router;
+use axum::body::Bytes;
+use axum::http::StatusCode;
 use axum::http::header::CONTENT_TYPE;
+use ditto_author::author_api::page::{Pages, Shown};
+use ditto_author::author_api::server::serve;
+use ditto_chain::{ChainConfig, Rpc};
+use ditto_daemon::health::Readiness;
 use ditto_support::proxy::{Proxy, Upstream};
-use tokio::sync::watch;
+use futures::future::join_all;
+use parking_lot::Mutex;
+use serde_json::{Value, json};
+use tokio::sync::{mpsc, oneshot};
+use tokio_util::sync::CancellationToken;
 
+use super::chain::ask;
 use super::harness::SharedDevnet;
-use super::money::workflow;
+use super::money::{limit_script, workflow};
+use super::said;
 
-/// The requests of one round trip have all arrived when none follows for this long.
-const QUIET: Duration = Duration::from_millis(200);
+/// A round trip ends when no request has arrived for this long. A request that a busy machine delays further counts as
+/// another one, so a count is never too low, and one above its budget is repeated with the next time.
+const QUIET_MS: [u64; 4] = [30, 150, 600, 600];
+/// One further round trip for each run, or for each edit, would exceed the budgets.
+const RUNS: u128 = 12;
+const EDITS: u64 = 8;
 
-/// An endpoint that answers all waiting requests together, and counts how often.
-#[derive(Default)]
+const TRANSFER: &str = "transfer(address,uint256)";
+const YEARLY: &str = "cron = \"0 9 1 1 *\"";
+const PAYOUT: &str = r#"
+import { encodeFunctionData, erc20Abi } from "viem";
+export default {
+  async run(ctx) {
+    const { token, payee } = ctx.args;
+    const data = encodeFunctionData({ abi: erc20Abi, functionName: "transfer", args: [payee, 1n] });
+    return { items: [{ key: payee, calls: [{ to: token, data }] }] };
+  },
+};
+"#;
+
+struct Waiting {
+    upstream: Upstream,
+    body: Bytes,
+    answer: oneshot::Sender<Result<Bytes, StatusCode>>,
+}
+
+/// The method and the parameters of each request in a round trip.
+type RoundTrip = BTreeSet<(String, String)>;
+
+/// An endpoint that answers all waiting requests together.
 struct Counter {
-    arrivals: AtomicU64,
-    round_trips: watch::Sender<u64>,
+    proxy: Proxy,
+    round_trips: Arc<Mutex<Vec<RoundTrip>>>,
 }
 
 impl Counter {
-    async fn wait(&self) {
-        let mut released = self.round_trips.subscribe();
-        let arrival = self.arrivals.fetch_add(1, Ordering::SeqCst) + 1;
-        tokio::time::sleep(QUIET).await;
-        if self.arrivals.load(Ordering::SeqCst) == arrival {
-            self.round_trips.send_modify(|count| *count += 1);
-        }
-        released.changed().await.unwrap();
+    async fn start(node: &str, quiet: Duration) -> Self {
+        let (sender, queue) = mpsc::unbounded_channel();
+        let round_trips = Arc::<Mutex<Vec<RoundTrip>>>::default();
+        tokio::spawn(answer_together(queue, quiet, round_trips.clone()));
+        let hook = move |upstream: Upstream, body: Bytes| {
+            let (answer, answered) = oneshot::channel();
+            assert!(sender.send(Waiting { upstream, body, answer }).is_ok());
+            async move { answered.await.unwrap().map(|answer| ([(CONTENT_TYPE, "application/json")], answer)) }
+        };
+        Self { proxy: Proxy::start(node, 0, hook).await.unwrap(), round_trips }
+    }
+
+    /// The round trips since the last call. A poll counts once.
+    fn take(&self) -> Vec<RoundTrip> {
+        let mut round_trips = std::mem::take(&mut *self.round_trips.lock());
+        round_trips.dedup();
+        round_trips
     }
 }
 
-pub fn commands_keep_their_budgets_at_any_size(shared: &SharedDevnet) {
-    let counter = Arc::<Counter>::default();
-    let counting = counter.clone();
-    let hook = move |upstream: Upstream, body| {
-        let counter = counting.clone();
-        async move {
-            let answer = upstream.forward(body).await;
-            counter.wait().await;
-            answer.map(|answer| ([(CONTENT_TYPE, "application/json")], answer))
+async fn answer_together(
+    mut queue: mpsc::UnboundedReceiver<Waiting>,
+    quiet: Duration,
+    round_trips: Arc<Mutex<Vec<RoundTrip>>>,
+) {
+    while let Some(first) = queue.recv().await {
+        let mut all = vec![first];
+        while let Ok(Some(next)) = tokio::time::timeout(quiet, queue.recv()).await {
+            all.push(next);
         }
-    };
-    let proxy = shared.devnet.wait(Proxy::start(&shared.rpc, 0, hook)).unwrap();
-    let check = |directory: &str, command: &str, budget: u64| {
-        let before = *counter.round_trips.borrow();
-        shared.done(directory, &format!("ditto-operator workflow {command} {}", proxy.url));
-        let taken = *counter.round_trips.borrow() - before;
-        println!("round trips: {taken} of {budget} for `{command}` of {directory}");
-        assert!((1..=budget).contains(&taken), "`{command}` of {directory} takes {taken} round trips");
-    };
-
-    for number in 1..=60 {
-        let name = format!("rent-{number}");
-        let payment = format!("\"{}\", \"1\"", Address::repeat_byte(0x80 + number));
-        workflow(shared, &name, "", &[(&shared.token, "transfer(address,uint256)", &payment)]);
-        shared.edit(&name, "every = 1", "cron = \"0 9 1 1 *\"");
-        let is_measured = [6, 60].contains(&number);
-        if is_measured {
-            check(&name, &format!("publish --key {} --dry-run --rpc", shared.key()), 40);
-        }
-        let (id, _) = shared.publish(&name);
-        if is_measured {
-            check(&name, &format!("status {id} --node-url"), 15);
-            check(&name, "list --node-url", 20);
-            check(&name, "watch --once --low 0 --node-url", 20);
+        round_trips.lock().push(all.iter().flat_map(|waiting| requests(&waiting.body)).collect());
+        let forwarded = Vec::from_iter(all.iter().map(|waiting| waiting.upstream.forward(waiting.body.clone())));
+        let answers = join_all(forwarded).await;
+        for (waiting, answer) in all.into_iter().zip(answers) {
+            // Its client may have given up.
+            drop(waiting.answer.send(answer));
         }
     }
+}
+
+fn requests(body: &[u8]) -> Vec<(String, String)> {
+    let requests = match serde_json::from_slice(body).unwrap() {
+        Value::Array(batch) => batch,
+        single => vec![single],
+    };
+    Vec::from_iter(requests.iter().map(|request| (request["method"].to_string(), request["params"].to_string())))
+}
+
+/// Asserts that `run` prints `expected` within a budget of round trips.
+fn check(shared: &SharedDevnet, what: &str, budget: usize, expected: &str, run: impl Fn(&Counter) -> String) {
+    let mut failure = String::new();
+    for quiet in QUIET_MS.map(Duration::from_millis) {
+        let counter = shared.devnet.wait(Counter::start(&shared.rpc, quiet));
+        let output = run(&counter);
+        let taken = counter.take();
+        println!("round trips: {} of {budget} for {what}, with pauses of {quiet:?}", taken.len());
+        if (1..=budget).contains(&taken.len()) && output.contains(expected) {
+            return;
+        }
+        failure = format!("{what} must print {expected:?} within {budget} round trips:\n{output}");
+        for (index, round_trip) in taken.iter().enumerate() {
+            let methods = BTreeSet::from_iter(round_trip.iter().map(|(method, _)| method.trim_matches('"')));
+            failure += &format!("\n{}: {} requests of {methods:?}", index + 1, round_trip.len());
+        }
+    }
+    panic!("{failure}");
+}
+
+/// Checks a command line, in which `$URL` stands for the endpoint.
+fn check_line(shared: &SharedDevnet, directory: &str, line: &str, budget: usize, expected: &str) {
+    check(shared, &format!("`{line}` in {directory:?}"), budget, expected, |counter| {
+        said(&shared.sh(directory, &line.replace("$URL", &counter.proxy.url)))
+    });
+}
+
+/// Checks a workflow's `status` and its page.
+fn check_views(shared: &SharedDevnet, name: &str, id: u64) {
+    check_line(shared, name, &format!("ditto-operator workflow status {id} --node-url $URL"), 15, " is active");
+    // An operator's own requests would be counted too, so this process serves the page.
+    check(shared, &format!("the page of {name}"), 15, "What it moved", |counter| {
+        let network = &shared.devnet.network;
+        let stop = CancellationToken::new();
+        let address = shared.devnet.wait(async {
+            let endpoint = ChainConfig::new(vec![counter.proxy.url.clone().into()]);
+            let rpc = Arc::new(Rpc::new(network.config.target_chain, &endpoint).unwrap());
+            let pages = Pages::new(network.config.clone(), rpc, network.contracts, 1, network.pin_lag_seconds);
+            let shown = Shown { recent: Arc::default(), pages: Some(Arc::new(pages)) };
+            serve(([127, 0, 0, 1], 0).into(), shown, Readiness::default(), Router::new(), stop.clone()).await.unwrap()
+        });
+        let page = said(&shared.sh("", &format!("curl -sS http://{address}/workflow/{id}")));
+        stop.cancel();
+        page
+    });
+}
+
+pub fn commands_keep_their_budgets_at_any_size(shared: &SharedDevnet) {
+    check_programs(shared);
+    check_payments(shared);
+
+    let payee = Address::repeat_byte(0x7f);
+    let payout = publish_payout(shared, payee);
+    let edited = edit_repeatedly(shared);
+    check_views(shared, "edited", edited);
+    shared.eventually("the runs", || (shared.devnet.wait(shared.devnet.tokens(payee)) >= RUNS).then_some(()));
+    check_views(shared, "payout", payout);
+    let export = format!("ditto-operator workflow status {payout} --csv items.csv --node-url $URL; cat items.csv");
+    check_line(shared, "payout", &export, 25, ",executed,");
+    shared.done("payout", &format!("ditto-operator workflow cancel {payout} --key {} --yes", shared.key()));
+}
+
+fn check_programs(shared: &SharedDevnet) {
+    let devnet = &shared.devnet;
+    fs::write(shared.dir.path().join("founder.toml"), devnet.network.governance.file_text().unwrap()).unwrap();
+    check_line(shared, "", "ditto-network check --file founder.toml --node-url $URL", 15, "it matches the chain");
+    let config = devnet.dir.join("operator-0.toml");
+    let doctor = format!("ditto-operator doctor --config {} --set 'chains.31337.rpc=[\"$URL\"]'", config.display());
+    check_line(shared, "", &doctor, 25, "expected delay");
+}
+
+/// Checks the commands for an account with 6 payments, and with 60.
+fn check_payments(shared: &SharedDevnet) {
+    let payee = |number: u8| Address::repeat_byte(0x80 + number).to_string();
+    workflow(shared, "rent-0", "", &[(&shared.token, TRANSFER, &format!("\"{}\", \"1\"", payee(0)))]);
+    shared.edit("rent-0", "every = 1", YEARLY);
+    let template = fs::read_to_string(shared.dir.path().join("rent-0/workflow.toml")).unwrap();
+    let create = |number: u8| {
+        let name = format!("rent-{number}");
+        let directory = shared.dir.path().join(&name);
+        fs::create_dir(&directory).unwrap();
+        let manifest = template.replace("rent-0", &name).replace(&payee(0), &payee(number));
+        fs::write(directory.join("workflow.toml"), manifest).unwrap();
+        name
+    };
+    for (first, last) in [(1, 6), (7, 60)] {
+        publish_together(shared, &Vec::from_iter((first..last).map(create)));
+        let name = create(last);
+        let publish =
+            format!("ditto-operator workflow publish --key {} --dry-run --rpc $URL && echo it succeeded", shared.key());
+        check_line(shared, &name, &publish, 40, "it succeeded");
+        let (id, _) = shared.publish(&name);
+        check_views(shared, &name, id);
+        for command in ["list", "watch --once --low 0"] {
+            let line = format!("ditto-operator workflow {command} --node-url $URL && echo it succeeded");
+            check_line(shared, &name, &line, 20, "it succeeded");
+        }
+    }
+}
+
+/// Publishes workflows without waiting for a block after each.
+fn publish_together(shared: &SharedDevnet, names: &[String]) {
+    let provider = shared.devnet.provider();
+    let mut next_nonce = None;
+    let mut hashes = Vec::new();
+    for name in names {
+        shared.done(name, "ditto-operator workflow publish --unsigned out.json");
+        let file = fs::read(shared.dir.path().join(name).join("out.json")).unwrap();
+        let mut file: Value = serde_json::from_slice(&file).unwrap();
+        let transactions: Vec<TransactionRequest> = serde_json::from_value(file["transactions"].take()).unwrap();
+        for mut transaction in transactions {
+            ask(&shared.rpc, "anvil_impersonateAccount", &json!([transaction.from]));
+            transaction.nonce = next_nonce.or(transaction.nonce);
+            next_nonce = transaction.nonce.map(|nonce| nonce + 1);
+            hashes.push(*shared.devnet.wait(provider.send_transaction(transaction)).unwrap().tx_hash());
+        }
+    }
+    for hash in hashes {
+        let receipt = || Some(ask(&shared.rpc, "eth_getTransactionReceipt", &json!([hash]))).filter(Value::is_object);
+        assert_eq!(shared.eventually("a publication", receipt)["status"], "0x1");
+    }
+}
+
+/// Publishes a script whose list pays in every slot.
+fn publish_payout(shared: &SharedDevnet, payee: Address) -> u64 {
+    let token = &shared.token;
+    workflow(shared, "payout", "", &[(token, TRANSFER, "")]);
+    fs::write(shared.dir.path().join("payout/workflow.ts"), PAYOUT).unwrap();
+    limit_script(shared, "payout");
+    let steps = format!("[[steps]]\ntarget = \"{token}\"\nabi = \"{TRANSFER}\"\nargs = []");
+    shared.edit("payout", &steps, &format!("[args]\ntoken = \"{token}\"\npayee = \"{payee}\""));
+    shared.publish("payout").0
+}
+
+/// Returns the last version.
+fn edit_repeatedly(shared: &SharedDevnet) -> u64 {
+    let payment = |amount: u64| format!("\"{}\", \"{amount}\"", Address::repeat_byte(0x7e));
+    workflow(shared, "edited", "", &[(&shared.token, TRANSFER, &payment(0))]);
+    shared.edit("edited", "every = 1", YEARLY);
+    let mut id = 0;
+    for amount in 0..=EDITS {
+        shared.edit("edited", &payment(amount), &payment(amount + 1));
+        (id, _) = shared.publish("edited");
+    }
+    id
 }
