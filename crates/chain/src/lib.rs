@@ -49,7 +49,7 @@ pub use wire::url::{RpcUrl, list as urls, optional_list as optional_urls};
 
 cfg_select! {
     target_family = "wasm" => {
-        pub use rpc::wasm_rpc::{Batcher, Rpc, connect_with};
+        pub use rpc::wasm_rpc::{Batcher, Rpc, StateReads, connect_with};
     }
     _ => {
         mod batcher;
@@ -65,6 +65,7 @@ cfg_select! {
         pub use contracts::call_sequence::{CallSequence, StepResult};
         pub use rpc::clients::Clients;
         pub use rpc::client::sharing::OtherUsers;
+        pub use rpc::client::state_reads::StateReads;
         pub use evm::{OwnCalls, Sender, mirror};
         pub use rpc::gathering::Gathering;
         pub use blocks::heads::{Heads, head_arrival, next_opened, read_head, slot_opens, stall, subscribe_heads, unconfirmed_pin};

@@ -10,6 +10,7 @@ pub(crate) mod call_each;
 mod local_evm;
 mod pin_agreement;
 pub(crate) mod sharing;
+pub(crate) mod state_reads;
 
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -3,7 +3,7 @@
 use std::sync::{Arc, OnceLock};
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::Address;
+use alloy::primitives::{Address, B256, Bytes};
 use alloy::rpc::types::Log;
 
 use crate::rpc::hosted::Host;
@@ -49,6 +49,11 @@ impl Rpc {
     /// Does nothing, because this client does not collect concurrent reads.
     pub fn combine_calls_of(&self, _contracts: Vec<Address>) {}
 
+    /// Always `None`, because this client keeps no requests.
+    pub fn state_reads(&self, _block: B256, _skips: impl Fn(Address, &[u8]) -> bool) -> Option<StateReads> {
+        None
+    }
+
     /// Sends many requests; the answers are in the same order.
     pub async fn ask_all(&self, requests: Vec<Request>) -> Vec<Answer> {
         let answer = |reply| match reply {
@@ -73,6 +78,15 @@ impl Rpc {
     pub async fn log_anchor(&self, number: u64) -> Result<BlockNumHash, RpcError> {
         let hash = block_hash(&self.ask(Request::block(number)).await?);
         Ok(BlockNumHash { number, hash: hash.ok_or_else(|| self.shape(&format!("it does not have block {number}")))? })
+    }
+}
+
+#[derive(Debug)]
+pub enum StateReads {}
+
+impl StateReads {
+    pub async fn repeat(&self, _rpc: &Rpc, _block: B256) -> Result<Vec<Result<Bytes, Bytes>>, RpcError> {
+        match *self {}
     }
 }
 

@@ -10,7 +10,7 @@ use serde_json::{Map, Value, json};
 use crate::{Anchor, CALL_GAS, Request, at};
 
 /// An unused address for the code that reads. It differs from the loader's, which fetches the state for it.
-const READER: Address = address!("d177000000000000000000000000000000000004");
+pub(crate) const READER: Address = address!("d177000000000000000000000000000000000004");
 /// Returns the contents of the slots in the call data: `for i in 0..CALLDATASIZE step 32 { MSTORE(i, SLOAD(CALLDATALOAD(i))) }`.
 pub(crate) const READ_SLOTS: &str = "0x60005b8036111560155780355481526020016002565b366000f3";
 /// Calls contracts, and returns what they return in one piece. The call data has an address, a length and so many bytes

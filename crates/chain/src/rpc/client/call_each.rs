@@ -37,7 +37,7 @@ impl Rpc {
     }
 }
 
-fn request(calls: &[ContractCall], block: B256) -> Request {
+pub(super) fn request(calls: &[ContractCall], block: B256) -> Request {
     let calls = calls.iter().map(|(target, data)| CallEach::Call { target: *target, data: data.clone() }).collect();
     let overrides = Map::from_iter([(CALLER.to_string(), json!({ "code": CallEach::DEPLOYED_BYTECODE }))]);
     call_with_overrides(CALLER, &CallEach::callEachCall { calls }.abi_encode(), overrides, block)

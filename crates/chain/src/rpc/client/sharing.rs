@@ -74,6 +74,7 @@ pub(crate) struct Sharing {
 struct Cache {
     entries: HashMap<Request, Entry>,
     bytes: usize,
+    was_emptied: bool,
 }
 
 #[derive(Debug)]
@@ -81,6 +82,8 @@ enum Entry {
     /// Only the askers hold the receiver, so its sender notices when they have left.
     Awaited(WeakShared<Receiver<Answer>>),
     Answered(Answer),
+    /// The last attempt had no answer that can be kept.
+    Failed,
 }
 
 impl Sharing {
@@ -118,6 +121,15 @@ impl Sharing {
         answers.map(|answer| answer.unwrap_or_else(|_| Err(rpc.shape("the read has ended")))).collect()
     }
 
+    /// The requests so far, and whether each has failed. `None` if the cache has dropped some to save memory.
+    pub(super) fn requests(&self) -> Option<Vec<(Request, bool)>> {
+        let cache = self.cache.lock();
+        if cache.was_emptied {
+            return None;
+        }
+        Some(cache.entries.iter().map(|(request, entry)| (request.clone(), matches!(entry, Entry::Failed))).collect())
+    }
+
     /// The answer that is kept, or else the one that will come.
     fn ask(&self, request: Request) -> Either<Ready<Result<Answer, Canceled>>, Shared<Receiver<Answer>>> {
         let mut cache = self.cache.lock();
@@ -128,7 +140,7 @@ impl Sharing {
                     return Either::Right(awaited);
                 }
             }
-            None => {}
+            Some(Entry::Failed) | None => {}
         }
         let (sender, receiver) = oneshot::channel();
         let awaited = receiver.shared();
@@ -207,20 +219,20 @@ impl Sharing {
 impl Cache {
     /// Keeps a result or a revert. Anything else, and a transaction that is in no block yet, is asked again the next time.
     fn settle(&mut self, request: &Request, answer: &Answer) {
+        // The entry is gone if the head was read meanwhile.
+        let Some(entry) = self.entries.get_mut(request) else { return };
         let bytes = match answer {
             Ok(result) if result.get() != "null" && !result.get().contains(r#""blockHash":null"#) => result.get().len(),
             Err(RpcError::Reverted(data)) => data.len(),
             _ => {
-                self.entries.remove(request);
+                *entry = Entry::Failed;
                 return;
             }
         };
-        // The entry is gone if the head was read meanwhile.
-        let Some(entry) = self.entries.get_mut(request) else { return };
         *entry = Entry::Answered(answer.clone());
         self.bytes += request.params.len() + bytes;
         if self.bytes > MAX_BYTES {
-            *self = Self::default();
+            *self = Self { was_emptied: true, ..Self::default() };
         }
     }
 }

@@ -172,3 +172,22 @@ async fn a_node_that_does_not_run_combined_calls_is_asked_for_that_only_once() {
     }
     assert_eq!(node.batch_sizes(), [1, 3, 3]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn earlier_calls_are_repeated_in_one_request() {
+    let (rpc, node) = client();
+    rpc.ask_all((0..5).map(|byte| Request::call(ECHO, &[byte], BLOCK)).collect()).await;
+    // The node would refuse to combine this one.
+    rpc.ask(Request::call(Address::ZERO, &[], BLOCK)).await.unwrap();
+    let reads = rpc.state_reads(BLOCK, |contract, _| contract != ECHO).unwrap();
+    assert_eq!(reads.repeat(&rpc, BLOCK).await.unwrap(), reads.repeat(&rpc, B256::ZERO).await.unwrap());
+    assert_eq!(node.batch_sizes(), [5, 1, 1, 1]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn reads_are_not_repeated_if_one_has_failed() {
+    let (rpc, _) = client();
+    rpc.balance(FAILING, at(BLOCK)).await.unwrap_err();
+    assert!(rpc.state_reads(BLOCK, |_, _| false).is_none());
+    assert!(rpc.state_reads(B256::ZERO, |_, _| false).is_some());
+}
