@@ -96,6 +96,11 @@ impl Headroom {
         (U256::from(self.gas.prefunded) * U256::from(fee(OFFERED_BASE_FEES))).max(self.gas.cost_at(fee(1)))
     }
 
+    /// The wei that a run needs at the present base fee.
+    pub(crate) fn needed_now(&self) -> U256 {
+        self.needed(self.base_fee)
+    }
+
     /// The highest base fee at which the funds suffice and the policy allows a run.
     #[must_use]
     pub(crate) fn funded_base_fee(&self) -> u128 {

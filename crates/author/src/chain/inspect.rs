@@ -158,6 +158,13 @@ impl WorkflowStatus {
         next.map(|(slot, at)| Next { slot: network.schedule.map(|_| slot), at: at.timestamp() }).collect()
     }
 
+    /// Its first due time from this Unix time on, which may have passed; `u64::MAX` if it has none. `None` unless the clock alone
+    /// decides it.
+    pub(crate) fn first_due_from(&self, network: &Network, from: u64) -> Option<u64> {
+        let due = due::next_published(&self.found.for_operators(), Some(network.pace()?), self.done, from, 1)?;
+        Some(due.first().map_or(u64::MAX, |(_, at)| at.timestamp().unsigned_abs()))
+    }
+
     /// Whether its next scheduled run executes after midnight (UTC), when the session's budgets renew. A reverted run
     /// is owed at once.
     pub(crate) fn waits_for_another_day(&self, network: &Network) -> bool {

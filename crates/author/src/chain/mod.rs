@@ -60,6 +60,7 @@ pub(crate) mod run_report;
 pub(crate) mod saved_state;
 pub(crate) mod session_id;
 pub(crate) mod simulator;
+pub(crate) mod snapshot;
 pub(crate) mod spent;
 pub(crate) mod sponsor;
 pub(crate) mod support;

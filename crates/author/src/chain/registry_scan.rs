@@ -79,8 +79,18 @@ pub(super) async fn ids(
     if count > PAGE * MAX_PAGES {
         return Err(ReadError::TooManyRequests);
     }
-    let scan = Scan { rpc, registry, wanted: Wanted::Account(account) };
-    Ok(scan.search(1..count + 1, PAGE, block).await?)
+    Ok(among(rpc, registry, block, account, 1..count + 1).await?)
+}
+
+/// The account's ids in this range, ascending.
+pub(super) async fn among(
+    rpc: &Rpc,
+    registry: Address,
+    block: B256,
+    account: Address,
+    ids: Range<WorkflowId>,
+) -> Result<Vec<WorkflowId>, RpcError> {
+    Scan { rpc, registry, wanted: Wanted::Account(account) }.search(ids, PAGE, block).await
 }
 
 #[cfg(test)]

@@ -116,7 +116,11 @@ async fn call_as<C: SolCall>(
 
 /// The answer to a call with one question. The contracts return fewer answers when their gas runs low.
 fn only<T>(rpc: &Rpc, mut answers: Vec<T>) -> Result<T, RpcError> {
-    answers.pop().ok_or_else(|| RpcError::shape(rpc.chain(), "it gives a call too little gas for a dry run"))
+    answers.pop().ok_or_else(|| too_little_gas(rpc))
+}
+
+fn too_little_gas(rpc: &Rpc) -> RpcError {
+    RpcError::shape(rpc.chain(), "it gives a call too little gas for a dry run")
 }
 
 /// Has an account execute call data with this much gas.
@@ -129,10 +133,33 @@ pub(crate) async fn meter(
     gas: u64,
 ) -> Result<Trial, RpcError> {
     let execution = CallMeter::Execution { account, callData: call_data.clone(), gasCap: U256::from(gas) };
-    let call = CallMeter::meterCall { executions: vec![execution] };
-    let meter = (entry_point, &CallMeter::DEPLOYED_BYTECODE);
-    let tried = only(rpc, call_as(rpc, block, meter, &call, StateOverrides::default()).await?)?;
-    Ok(if tried.ok { Trial::Works { gas: tried.gasUsed.saturating_to() } } else { Trial::Fails(tried.reason) })
+    only(rpc, meter_all(rpc, block, entry_point, &[execution]).await?)
+}
+
+/// Tries each execution on the block's own state. One request takes as many as its gas allows.
+pub(super) async fn meter_all(
+    rpc: &Rpc,
+    block: &Block,
+    entry_point: Address,
+    executions: &[CallMeter::Execution],
+) -> Result<Vec<Trial>, RpcError> {
+    let mut trials = Vec::new();
+    while trials.len() < executions.len() {
+        let call = CallMeter::meterCall { executions: executions[trials.len()..].to_vec() };
+        let meter = (entry_point, &CallMeter::DEPLOYED_BYTECODE);
+        let tried = call_as(rpc, block, meter, &call, StateOverrides::default()).await?;
+        if tried.is_empty() {
+            return Err(too_little_gas(rpc));
+        }
+        for one in tried {
+            trials.push(if one.ok {
+                Trial::Works { gas: one.gasUsed.saturating_to() }
+            } else {
+                Trial::Fails(one.reason)
+            });
+        }
+    }
+    Ok(trials)
 }
 
 impl Simulator for Assumed<'_> {

@@ -116,7 +116,7 @@ impl FailedRead {
 
 /// Reports a head whose timestamp is far from the clock.
 pub(super) async fn check_head(rpc: &Rpc, block: Block) -> Option<FailedRead> {
-    if block.timestamp.abs_diff(due::now()) <= CLOCK_TOLERANCE_SECONDS {
+    if is_current(&block) {
         return None;
     }
     // A slow command's own block is old too, so the head is read again. If that fails, the old block is reported.
@@ -129,6 +129,11 @@ pub(super) async fn check_head(rpc: &Rpc, block: Block) -> Option<FailedRead> {
     } else {
         Some(FailedRead::HeadAhead { timestamp, now })
     }
+}
+
+/// Whether a block's time is close to the clock.
+pub(crate) fn is_current(block: &Block) -> bool {
+    block.timestamp.abs_diff(due::now()) <= CLOCK_TOLERANCE_SECONDS
 }
 
 /// Warns if the head is far behind the clock. Vaults' executors do follow a chain that is ahead of it.

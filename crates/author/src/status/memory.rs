@@ -82,6 +82,17 @@ impl Memory {
         self.searched = (!losses.is_incomplete && !losses.has_deadline_by(next)).then_some(key);
     }
 
+    /// The Unix time until which neither the search for losses nor the dry run of this report is repeated. `None` if the next
+    /// assessment repeats one.
+    pub(crate) fn current_until(&self, report: &Report) -> Option<u64> {
+        let search = self.searched.as_ref()?.period.map_or(u64::MAX, |period| (period + 1) * LOSSES_SECONDS);
+        if report.facts.attempted().is_none() {
+            return Some(search);
+        }
+        let cached = self.cached.as_ref()?;
+        cached.attempted.problems.is_empty().then(|| search.min(cached.at + REPEAT_SECONDS))
+    }
+
     /// The last dry run, if it is still current and has found nothing wrong.
     pub(super) fn recent(&self, now: u64, overdue_since: Option<u64>, latest_slot: Option<Slot>) -> Option<CachedRun> {
         let cached = self.cached.as_ref()?;

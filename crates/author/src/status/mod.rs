@@ -31,7 +31,7 @@ use ditto_evaluator::Code;
 
 use self::decide::Decision;
 pub(crate) use self::facts::Facts;
-pub(crate) use self::failed_read::stalled_chain;
+pub(crate) use self::failed_read::{is_current, stalled_chain};
 pub(crate) use self::finding::Finding;
 pub(crate) use self::memory::Memory;
 pub(crate) use self::open_run::open_run;

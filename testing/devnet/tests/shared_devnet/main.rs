@@ -22,6 +22,7 @@ mod modelled;
 mod money;
 mod payments;
 mod published;
+mod quiet_watch;
 mod registration;
 mod risks;
 mod round_trips;
@@ -53,7 +54,7 @@ fn printed(output: &Output) -> Value {
 type Story = (&'static str, fn(&SharedDevnet));
 
 /// The user stories, each with its own account.
-static STORIES: [Story; 31] = [
+static STORIES: [Story; 32] = [
     ("imported", imported::a_document_executes_and_is_explained),
     ("published", published::a_workflow_runs_is_published_once_and_replaced),
     ("joining", container::the_documented_commands_take_an_operator_from_its_keys_to_its_leaving),
@@ -62,6 +63,7 @@ static STORIES: [Story; 31] = [
     ("rehearsed", local_run::a_run_reports_its_effects_without_a_policy),
     ("idle", local_run::a_run_says_how_an_idle_workflow_is_watched),
     ("watched", after_publishing::a_published_workflow_is_paused_explained_and_watched),
+    ("quiet checks", quiet_watch::a_quiet_check_takes_few_requests),
     ("edited", after_publishing::an_edit_reports_its_due_time_and_operations_in_flight),
     ("upkeep", after_publishing::an_automation_compatible_contract_works_unchanged),
     ("state: saved", state::a_trailing_stop_remembers_its_high_and_sells_once),

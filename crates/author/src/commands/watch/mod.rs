@@ -3,9 +3,13 @@
 //! Each script is tried every ten minutes, and at every check while it has a problem. A script that fails for another
 //! reason than missing funds causes a warning, and a notification only once a run is overdue. An incomplete check never
 //! counts as a recovery.
+//!
+//! After a full check without problems, the next ones only confirm that its result is still valid (`calm`, `quiet`).
 
+mod calm;
 mod delivery;
 mod once;
+mod quiet;
 mod troubles;
 mod updates;
 
@@ -25,8 +29,10 @@ use ditto_protocol::task::WorkflowId;
 use futures::future::{Either, OptionFuture, join_all, pending, select};
 use futures::{StreamExt, stream};
 
+use self::calm::Calm;
 use self::delivery::{Notification, deliver, notifications, read, with_codes, write};
-use self::troubles::Troubles;
+use self::quiet::Quiet;
+use self::troubles::{Troubles, is_finished};
 use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
 use crate::chain::following::Following;
@@ -188,6 +194,11 @@ struct Watcher<'a> {
     updates: Vec<String>,
     /// The accounts and vaults, once they are found.
     targets: Option<Targets>,
+    /// The limits of the workflows that the present full check has seen. `None` if another full check must follow.
+    calm: Option<Calm>,
+    quiet: Option<Quiet>,
+    /// Whether a quiet check has failed. Only the first failure is printed, because an endpoint may never support them.
+    has_quiet_failed: bool,
 }
 
 impl<'a> Watcher<'a> {
@@ -203,17 +214,40 @@ impl<'a> Watcher<'a> {
             is_well: true,
             updates: Vec::new(),
             targets: None,
+            calm: None,
+            quiet: None,
+            has_quiet_failed: false,
         }
     }
 
-    /// Checks everything once. A check that fails halfway keeps its `messages`, because `open` already has their
-    /// problems.
+    /// Whether the result of the last full check is still valid.
+    async fn is_unchanged(&mut self) -> bool {
+        let Some(quiet) = self.quiet.take() else { return false };
+        match quiet.lasts().await {
+            Ok(true) => self.quiet = Some(quiet),
+            Ok(false) => {}
+            Err(error) => self.note_quiet_failure(&error),
+        }
+        self.quiet.is_some()
+    }
+
+    fn note_quiet_failure(&mut self, error: &anyhow::Error) {
+        if !std::mem::replace(&mut self.has_quiet_failed, true) {
+            eprintln!("{DIM}cannot ask for changes only, so a full check follows: {}{DIM:#}", with_causes(error));
+        }
+    }
+
+    /// Checks everything once, unless nothing has changed. A check that fails halfway keeps its `messages`, because `open`
+    /// already has their problems.
     async fn check(
         &mut self,
         open: &mut Open,
         reported: &mut governance::Reported,
         messages: &mut impl Extend<Notification>,
     ) -> anyhow::Result<()> {
+        if self.is_unchanged().await {
+            return Ok(());
+        }
         let mut sources = Sources::find(&self.options.network, self.options.entry_point).await?;
         if let Some(network) = &mut sources.network {
             network.operator.clone_from(&self.options.operator);
@@ -233,6 +267,11 @@ impl<'a> Watcher<'a> {
         }
         self.is_well = true;
         self.updates.clear();
+        let has_vaults = sources.entry_point.is_some() && self.options.ids.is_empty();
+        self.calm = match &sources.network {
+            Some(network) if !has_vaults && !self.options.once => Some(Calm::new(&network.block)),
+            _ => None,
+        };
         let mut watched = Vec::new();
         let mut pending = None;
         if let Some(network) = &sources.network {
@@ -243,7 +282,7 @@ impl<'a> Watcher<'a> {
             if let Some(warning) = pruned.flatten() {
                 eprintln!("{WARNING}warning{WARNING:#}: {warning}");
             }
-            for account in accounts {
+            for &account in &accounts {
                 messages.extend(self.check_workflows(network, account, open, &mut watched).await?);
             }
             open.keep(&watched);
@@ -255,6 +294,14 @@ impl<'a> Watcher<'a> {
         // A new change has its own message.
         self.updates.extend(known.into_iter().filter(|change| reported.pending.contains(change)));
         self.has_checked = true;
+        if self.is_well
+            && let Some((network, calm)) = sources.network.zip(self.calm.take())
+        {
+            match Box::pin(Quiet::after(network, accounts, calm)).await {
+                Ok(quiet) => self.quiet = quiet,
+                Err(error) => self.note_quiet_failure(&anyhow::Error::from(error)),
+            }
+        }
         Ok(())
     }
 
@@ -358,11 +405,15 @@ impl<'a> Watcher<'a> {
         found.retain(|publication| !(publication.cancelled && self.cancelled.contains(&publication.id)));
         let status = inspect::all(network, account, found, summary::REPEATED, &self.names.known).await?;
         if !self.has_checked {
-            let running = status.iter().filter(|status| !is_over(status)).count();
+            let running = status.iter().filter(|status| !is_finished(status.state)).count();
             println!("watching {} of account {account}", counted(running, "workflow"));
         }
         let mut messages = Vec::new();
-        for Checked { report, blindness, follows } in self.check_each(network, status).await {
+        for checked in self.check_each(network, status).await {
+            if let Some((calm, memory)) = self.calm.take().zip(self.memory.get(&checked.report.status.found.id)) {
+                self.calm = Box::pin(calm.with(network, &checked, memory, self.options)).await;
+            }
+            let Checked { report, blindness, follows } = checked;
             let Troubles { found: current, warnings } = self.troubles(network, &report, blindness, open);
             let status = &report.status;
             let id = status.found.id;
@@ -427,7 +478,7 @@ impl<'a> Watcher<'a> {
                     Ok(operator) => (operator, None),
                     Err(text) => (operator::Report::default(), Some(text)),
                 };
-                let found = (!is_over(&status)).then(|| status.found.clone());
+                let found = (!is_finished(status.state)).then(|| status.found.clone());
                 let (report, follows) = futures::join!(
                     Box::pin(Report::read(scope, status, operator, &mut memory)),
                     OptionFuture::from(found.as_ref().map(|found| Following::of_workflow(network, found))),
@@ -481,10 +532,6 @@ impl<'a> Watcher<'a> {
         }
         Troubles { found, warnings }
     }
-}
-
-fn is_over(status: &WorkflowStatus) -> bool {
-    matches!(status.state, State::Cancelled | State::Done)
 }
 
 /// The operator's runs of a workflow with feeds, or why they are unknown. Without its values, no dry run shows a missed run.

@@ -23,7 +23,7 @@ pub(super) struct Troubles {
 /// It warns when the funds pay for fewer than `low` runs.
 pub(super) fn find(network: &Network, report: &Report, low: u64) -> Troubles {
     let state = report.status.state;
-    if matches!(state, State::Cancelled | State::Done) {
+    if is_finished(state) {
         return Troubles::default();
     }
     let mut found = Vec::new();
@@ -37,9 +37,11 @@ pub(super) fn find(network: &Network, report: &Report, low: u64) -> Troubles {
     }
     // A paused or ended workflow is not expected to run.
     let should_run = matches!(state, State::Active | State::Resting);
-    found.extend(missed(report).filter(|_| should_run).map(|text| (Kind::Missed, text)));
+    if should_run {
+        found.extend(missed(report).map(|text| (Kind::Missed, text)));
+    }
     // `--low 0` asks for no advance warning.
-    let headroom = report.headroom(network).filter(|_| state == State::Active && low > 0);
+    let headroom = if state == State::Active && low > 0 { report.headroom(network) } else { None };
     let near = headroom.and_then(|headroom| headroom.nearly_reached());
     let for_gas = headroom.map_or_default(|headroom| format!(". For gas, {}", headroom.in_words()));
     let few_runs = few_runs_left(network, report, low);
@@ -56,6 +58,11 @@ pub(super) fn find(network: &Network, report: &Report, low: u64) -> Troubles {
         found.push((Kind::Missed, format!("cannot run: {}", hindrances.join("; "))));
     }
     Troubles { found, warnings: few_runs.into_iter().chain(near).collect() }
+}
+
+/// Whether a workflow has ended as its owner intended, so that it has no problems any more.
+pub(super) fn is_finished(state: State) -> bool {
+    matches!(state, State::Cancelled | State::Done)
 }
 
 pub(super) fn is_about_funds(problem: &Finding) -> bool {
