@@ -267,9 +267,8 @@ impl<'a> Watcher<'a> {
         }
         self.is_well = true;
         self.updates.clear();
-        let has_vaults = sources.entry_point.is_some() && self.options.ids.is_empty();
         self.calm = match &sources.network {
-            Some(network) if !has_vaults && !self.options.once => Some(Calm::new(&network.block)),
+            Some(network) if !self.options.once => Some(Calm::new(&network.block)),
             _ => None,
         };
         let mut watched = Vec::new();
@@ -343,8 +342,11 @@ impl<'a> Watcher<'a> {
         let mut decoder = Decoder::standard();
         let found = registry.read_active(vaults, &mut decoder).await?;
         let all = || found.iter().flat_map(|vault| vault.workflows.iter().map(|workflow| (vault.vault, workflow)));
-        if !self.has_checked && all().next().is_some() {
-            println!("watching {} of vaults", counted(all().count(), "workflow"));
+        if all().next().is_some() {
+            self.calm = None;
+            if !self.has_checked {
+                println!("watching {} of vaults", counted(all().count(), "workflow"));
+            }
         }
         // A vault's workflow is run by the next executor on duty, or at the latest by the one after.
         let patience = self.options.patience.unwrap_or(VAULT_GRACE_SECONDS);
