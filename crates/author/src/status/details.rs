@@ -71,7 +71,7 @@ impl Details {
         };
         let (report, latest, mut follows, ()) = futures::join!(
             Box::pin(assess),
-            Box::pin(LatestRuns::read(network, &found, scope.searched_runs)),
+            Box::pin(LatestRuns::read(&scope, &found)),
             Following::of_workflow(network, &found),
             prefetch::past(network, &found),
         );

@@ -103,7 +103,7 @@ impl Report {
         let _cache = Cache::open(network);
         let mut report = Box::pin(Self::assess(scope, status, operator, memory)).await;
         if let Some(key) = memory.next_search(&report, network.block.timestamp) {
-            let latest = Box::pin(LatestRuns::read(network, &report.status.found, scope.searched_runs)).await;
+            let latest = Box::pin(LatestRuns::read(scope, &report.status.found)).await;
             Box::pin(report.add_losses(scope, latest)).await;
             memory.record_search(key, &report.losses, network.block.timestamp);
         }

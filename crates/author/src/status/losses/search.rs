@@ -13,6 +13,7 @@ use crate::chain::published::{self, Registered};
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::units::timestamp;
+use crate::status::Scope;
 use crate::status::open_items::{self, Missed};
 use crate::status::overdue::patience;
 
@@ -23,10 +24,15 @@ pub(crate) struct LatestRuns<'a> {
 }
 
 impl<'a> LatestRuns<'a> {
-    /// Reads this many runs. `None` unless the network's slots are known, and the workflow is serial.
-    pub(crate) async fn read(network: &'a Network, found: &Registered, runs: usize) -> anyhow::Result<Option<Self>> {
+    /// Reads the scope's number of runs. `None` unless the network's slots are known, and the workflow is serial.
+    pub(crate) async fn read(scope: &Scope<'a>, found: &Registered) -> anyhow::Result<Option<Self>> {
+        let network = scope.network;
         let Some(chains) = Chains::open(network, found).await? else { return Ok(None) };
-        let ledger = Box::pin(Ledger::read(network, found, runs)).await?;
+        let ledger = Box::pin(Ledger::read(network, found, scope.searched_runs)).await?;
+        if scope.is_detailed {
+            // The command's cache keeps the results, also the failures, until the items are confirmed.
+            Box::pin(receipts::read_all(network, &ledger)).await;
+        }
         Ok(Some(Self { chains, ledger }))
     }
 }
