@@ -117,10 +117,10 @@ files: setup-scenarios programs
 successor: setup-scenarios programs
 	$(PYTHON) -m scenarios.jobs.successor
 
-# The budgets of docs/design/performance.md, "Commands at a remote endpoint". The targets are those of `integration`.
+# The budgets of docs/design/performance.md, "Commands at a remote endpoint". `frozen` is there as in FOUNDERS.
 .PHONY: round-trips
 round-trips: programs
-	STORY="round trips" cargo test --workspace --test '*' --quiet -- $(IGNORED) --exact users_share_a_network
+	STORY="round trips" cargo test --workspace --test shared_devnet --test frozen -- $(IGNORED) users_share_a_network
 
 # The third tier.
 

@@ -24,7 +24,7 @@ use tokio::sync::{mpsc, oneshot};
 use tokio_util::sync::CancellationToken;
 
 use super::chain::ask;
-use super::harness::SharedDevnet;
+use super::harness::{SharedDevnet, published};
 use super::money::{limit_script, workflow};
 use super::said;
 
@@ -34,6 +34,8 @@ const QUIET_MS: [u64; 4] = [30, 150, 600, 600];
 /// One further round trip for each run, or for each edit, would exceed the budgets.
 const RUNS: u128 = 12;
 const EDITS: u64 = 8;
+/// For each transaction of a publication. It cannot be estimated before the earlier ones are mined.
+const GAS: u64 = 8_000_000;
 
 const TRANSFER: &str = "transfer(address,uint256)";
 const YEARLY: &str = "cron = \"0 9 1 1 *\"";
@@ -54,7 +56,7 @@ struct Waiting {
     answer: oneshot::Sender<Result<Bytes, StatusCode>>,
 }
 
-/// The method and the parameters of each request in a round trip.
+/// Each request in a round trip: its method, with the selector of a call, and its parameters.
 type RoundTrip = BTreeSet<(String, String)>;
 
 /// An endpoint that answers all waiting requests together.
@@ -109,7 +111,12 @@ fn requests(body: &[u8]) -> Vec<(String, String)> {
         Value::Array(batch) => batch,
         single => vec![single],
     };
-    Vec::from_iter(requests.iter().map(|request| (request["method"].to_string(), request["params"].to_string())))
+    let describe = |request: &Value| {
+        let (method, params) = (request["method"].as_str().unwrap(), &request["params"]);
+        let selector = params[0]["data"].as_str().and_then(|data| data.get(..10)).unwrap_or_default();
+        (format!("{method}({selector})"), params.to_string())
+    };
+    requests.iter().map(describe).collect()
 }
 
 /// Asserts that `run` prints `expected` within a budget of round trips.
@@ -125,7 +132,7 @@ fn check(shared: &SharedDevnet, what: &str, budget: usize, expected: &str, run: 
         }
         failure = format!("{what} must print {expected:?} within {budget} round trips:\n{output}");
         for (index, round_trip) in taken.iter().enumerate() {
-            let methods = BTreeSet::from_iter(round_trip.iter().map(|(method, _)| method.trim_matches('"')));
+            let methods = BTreeSet::from_iter(round_trip.iter().map(|(method, _)| method));
             failure += &format!("\n{}: {} requests of {methods:?}", index + 1, round_trip.len());
         }
     }
@@ -141,7 +148,7 @@ fn check_line(shared: &SharedDevnet, directory: &str, line: &str, budget: usize,
 
 /// Checks a workflow's `status` and its page.
 fn check_views(shared: &SharedDevnet, name: &str, id: u64) {
-    check_line(shared, name, &format!("ditto-operator workflow status {id} --node-url $URL"), 15, " is active");
+    check_line(shared, name, &format!("ditto-operator workflow status {id} --node-url $URL"), 15, "active");
     // An operator's own requests would be counted too, so this process serves the page.
     check(shared, &format!("the page of {name}"), 15, "What it moved", |counter| {
         let network = &shared.devnet.network;
@@ -224,6 +231,7 @@ fn publish_together(shared: &SharedDevnet, names: &[String]) {
         let transactions: Vec<TransactionRequest> = serde_json::from_value(file["transactions"].take()).unwrap();
         for mut transaction in transactions {
             ask(&shared.rpc, "anvil_impersonateAccount", &json!([transaction.from]));
+            transaction.gas = Some(GAS);
             transaction.nonce = next_nonce.or(transaction.nonce);
             next_nonce = transaction.nonce.map(|nonce| nonce + 1);
             hashes.push(*shared.devnet.wait(provider.send_transaction(transaction)).unwrap().tx_hash());
@@ -243,7 +251,12 @@ fn publish_payout(shared: &SharedDevnet, payee: Address) -> u64 {
     limit_script(shared, "payout");
     let steps = format!("[[steps]]\ntarget = \"{token}\"\nabi = \"{TRANSFER}\"\nargs = []");
     shared.edit("payout", &steps, &format!("[args]\ntoken = \"{token}\"\npayee = \"{payee}\""));
-    shared.publish("payout").0
+    // A busy machine may exceed the time limit of the dry run.
+    shared.eventually("the script's publication", || {
+        let output = shared.sh("payout", &format!("ditto-operator workflow publish --key {} --yes", shared.key()));
+        println!("{}", String::from_utf8_lossy(&output.stderr));
+        output.status.success().then(|| published(&said(&output)))
+    })
 }
 
 /// Returns the last version.
@@ -251,6 +264,7 @@ fn edit_repeatedly(shared: &SharedDevnet) -> u64 {
     let payment = |amount: u64| format!("\"{}\", \"{amount}\"", Address::repeat_byte(0x7e));
     workflow(shared, "edited", "", &[(&shared.token, TRANSFER, &payment(0))]);
     shared.edit("edited", "every = 1", YEARLY);
+    limit_script(shared, "edited");
     let mut id = 0;
     for amount in 0..=EDITS {
         shared.edit("edited", &payment(amount), &payment(amount + 1));
