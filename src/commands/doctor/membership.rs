@@ -47,18 +47,19 @@ pub async fn examine(
     };
     let Ok(rpc) = Rpc::new(target, &config.chains[&target]) else { return false };
     let rpc = Arc::new(rpc);
-    let code = rpc.code(contracts.obls, at(head.hash)).await;
+    let sets = SetReader::new(rpc.clone(), contracts.obls, config.network.settling());
+    let signer = keys.signer.address();
+    let (code, current, balance) =
+        tokio::join!(rpc.code(contracts.obls, at(head.hash)), sets.current(head), rpc.balance(signer, at(head.hash)));
     if code.is_ok_and(|code| code.is_empty()) {
-        check_balance(findings, &rpc, keys, head.hash).await;
+        check_balance(findings, signer, balance);
         findings.skip(SECTION, "registration", "needs the right `obls` in the chain's contracts");
         return false;
     }
 
-    let sets = SetReader::new(rpc.clone(), contracts.obls, config.network.settling());
     let view = OblsView { rpc: &rpc, obls: contracts.obls, sets: &sets, head };
     let own = keys.consensus.public();
-    let signer = keys.signer.address();
-    let wrong_signer = match sets.current(head).await {
+    let wrong_signer = match current {
         Err(SetError::None { .. }) => {
             let fix = "The network has not begun. If it has, correct `obls` in the chain's contracts.";
             findings.fail(SECTION, "operator set", "OBLS has none yet", fix);
@@ -81,7 +82,7 @@ pub async fn examine(
     if wrong_signer {
         findings.skip(SECTION, "balance", "needs the registered key in `keys.signer`");
     } else {
-        check_balance(findings, &rpc, keys, head.hash).await;
+        check_balance(findings, signer, balance);
     }
     wrong_signer
 }
@@ -246,9 +247,8 @@ fn report_waiting(findings: &mut Findings, found: &OBLS::operatorOfReturn) {
     }
 }
 
-async fn check_balance(findings: &mut Findings, rpc: &Rpc, keys: &Keys, block: B256) {
-    let signer = keys.signer.address();
-    match rpc.balance(signer, at(block)).await {
+fn check_balance(findings: &mut Findings, signer: Address, balance: Result<U256, RpcError>) {
+    match balance {
         Err(error) => findings.warn(SECTION, "balance", error.to_string(), "Look at the node."),
         Ok(wei) => {
             let detail = format!("the signer {signer} has {} ether", exact_ether(wei));
