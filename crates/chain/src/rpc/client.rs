@@ -514,6 +514,10 @@ impl Rpc {
         if let Some(block) = self.headers.answer(request) {
             return Some(Ok(block));
         }
+        // A report beside a node reads state that the node lacks, which would arrive one round trip after another.
+        if self.sharing.as_ref().is_some_and(|sharing| sharing.others == OtherUsers::Node) {
+            return None;
+        }
         self.evm.as_ref()?.answer(&self.endpoints(), request).await
     }
 

@@ -59,7 +59,7 @@ enum Kind {
 #[derive(Debug)]
 pub(crate) struct Sharing {
     rpc: Weak<Rpc>,
-    others: OtherUsers,
+    pub(super) others: OtherUsers,
     /// Limits the batches that are under way.
     batches: Semaphore,
     /// Whether a task waits for one of these permits.
