@@ -107,10 +107,11 @@ impl NetworkFlags {
         let mut block = block?;
         let head = (block.number, block.hash).into();
         let configured = json!(settings.network);
-        let (rules, first_block, _prefetched) = futures::join!(
+        let (rules, first_block, _prefetched, ()) = futures::join!(
             Rules::read(&rpc, &table, &configured, &block),
             ditto_chain::first_block(&rpc, &contracts, settings.registry_first_block, head),
             rpc.log_anchor(block.number),
+            rpc.read_anchor_headers(head),
         );
         block.rules = rules?;
         // If the deployment cannot be found, searches begin at the configured block.

@@ -23,6 +23,7 @@ use crate::chain::session_id::SessionId;
 use crate::chain::wallet::Wallet;
 use crate::chain::{publication_time, published, spent};
 use crate::model::decoder::Decoder;
+use crate::model::erc20::{balanceOfCall, transferCall};
 
 /// The reads about a network whose addresses otherwise follow from earlier answers.
 pub(super) async fn network(rpc: &Rpc, contracts: &ContractsConfig, block: B256) {
@@ -43,8 +44,17 @@ pub(super) async fn network(rpc: &Rpc, contracts: &ContractsConfig, block: B256)
 pub(crate) async fn report_by_id(network: &Network, id: WorkflowId) {
     let Network { rpc, contracts, block, .. } = network;
     if let Ok(workflow) = rpc.call(contracts.registry, &workflowOfCall { id }, block.hash).await {
-        report(network, id, &workflow).await;
+        futures::join!(report(network, id, &workflow), balances(network, SessionId::from(&workflow)));
     }
+}
+
+/// The account's balances of the tokens that a session may transfer.
+async fn balances(network: &Network, session: SessionId) {
+    let Ok(permissions) = Permissions::read(network, session, Decoder::standard()).await else { return };
+    let data = balanceOfCall { account: session.account }.abi_encode();
+    let transfers = permissions.limits.rules.iter().filter(|rule| rule.selector == transferCall::SELECTOR);
+    let requests = Vec::from_iter(transfers.map(|rule| Request::call(rule.target, &data, network.block.hash)));
+    network.rpc.ask_all(requests).await;
 }
 
 /// The reads for the report of a workflow that may still run.

@@ -128,13 +128,18 @@ impl Rpc {
             let missing = || RpcError::shape(self.chain(), format!("it does not have block {number} yet"));
             tokio::time::sleep(pauses.next().ok_or_else(missing)?).await;
         };
+        self.read_anchor_headers(anchor).await;
+        Ok(anchor)
+    }
+
+    /// The second step of [`Self::log_anchor`], which a caller that knows the block's hash can begin at once.
+    pub async fn read_anchor_headers(&self, anchor: BlockNumHash) {
         // Headers that do not match their hashes are not cached.
         if self.headers.get(anchor.hash).is_some() {
-            let before = number.saturating_sub(ANCHOR_HEADERS - 1)..number;
+            let before = anchor.number.saturating_sub(ANCHOR_HEADERS - 1)..anchor.number;
             // A missing header only shortens the verified range.
             self.ask_all(before.map(|number| Request::block(number).anchored(Anchor::Chain(anchor))).collect()).await;
         }
-        Ok(anchor)
     }
 
     /// The block with this number on the chain that ends in `anchor`.

@@ -74,6 +74,9 @@ impl Rpc {
         jsonrpc::replies(&self.host.answer(body).await?, 0, requests.len()).map_err(|refusal| format!("{refusal:?}"))
     }
 
+    /// This client keeps no headers.
+    pub async fn read_anchor_headers(&self, _anchor: BlockNumHash) {}
+
     /// The block with this number.
     pub async fn log_anchor(&self, number: u64) -> Result<BlockNumHash, RpcError> {
         let hash = block_hash(&self.ask(Request::block(number)).await?);
