@@ -67,8 +67,11 @@ pub(crate) async fn page(
         let opened = registry.insert(VaultRegistry::open(endpoints, *address).await?);
         all_vaults = owned::active(opened).await?.into_iter().map(|(vault, _)| vault).collect();
     }
-    let (searched, first) =
-        futures::join!(directory.find_owned(network, owner, &all_vaults), Box::pin(first_account(network, owner)));
+    let (searched, first, own) = futures::join!(
+        directory.find_owned(network, owner, &all_vaults),
+        Box::pin(first_account(network, owner)),
+        Box::pin(read_account(network, owner, recent)),
+    );
     let (mut found, mut is_complete) = searched?;
     match first {
         Ok(Some(first)) if !found.contains(&first) => found.push(first),
@@ -80,9 +83,10 @@ pub(crate) async fn page(
         }
     }
     let further = found.split_off(found.len().min(SHOWN));
-    let accounts = try_join_all(found.iter().map(|address| read_account(network, *address, recent)));
+    // The first one is the address itself.
+    let accounts = try_join_all(found.iter().skip(1).map(|address| read_account(network, *address, recent)));
     let (accounts, changes) = futures::join!(accounts, governance::read(network));
-    let accounts = Vec::from_iter(accounts?.into_iter().flatten());
+    let accounts = Vec::from_iter(own?.into_iter().chain(accounts?.into_iter().flatten()));
     found.retain(|address| all_vaults.contains(address));
     let mut vaults = Vec::new();
     if !found.is_empty()
@@ -122,10 +126,13 @@ async fn first_account(network: &Network, owner: Address) -> anyhow::Result<Opti
 async fn read_account(network: &Network, address: Address, recent: &Recent) -> anyhow::Result<Option<Account>> {
     let Network { rpc, contracts, block, .. } = network;
     let decoder = Decoder::standard();
-    let published = index::published(network, address).await?;
-    // Visitors must not be able to start dry runs, so the operator's own runs replace them.
-    let mut reports =
-        listing::reports(&Scope::new(network, &decoder), address, published, REVERTS, Some(recent)).await?;
+    let reports = async {
+        let published = index::published(network, address).await?;
+        // Visitors must not be able to start dry runs, so the operator's own runs replace them.
+        listing::reports(&Scope::new(network, &decoder), address, published, REVERTS, Some(recent)).await
+    };
+    let (reports, balances) = futures::join!(Box::pin(reports), Box::pin(Balances::read(network, address)));
+    let mut reports = reports?;
     let left_open =
         listing::left_open(reports.iter().map(|one| (&one.status.found, one.status.state)), block.timestamp);
     let sessions = rpc.call(contracts.validator_module, &sessionKeysOfCall { account: address }, block.hash).await?;
@@ -152,7 +159,7 @@ async fn read_account(network: &Network, address: Address, recent: &Recent) -> a
         Wallet { maker: Maker::Other, .. } => "Account".to_owned(),
         Wallet { maker, .. } => format!("{maker:?}"),
     };
-    let balances = Balances::read(network, address).await?;
+    let balances = balances?;
     Ok(Some(Account { address, kind, reports, left_open, has_sessions, balances, purposes }))
 }
 
