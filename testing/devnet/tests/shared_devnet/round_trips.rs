@@ -37,6 +37,8 @@ const EDITS: u64 = 8;
 /// For each transaction of a publication. It cannot be estimated before the earlier ones are mined.
 const GAS: u64 = 8_000_000;
 
+/// A network announces its first block. The devnet's file lacks it, and the search for it takes a round trip.
+const STATUS: &str = "WORKFLOW_REGISTRY_FIRST_BLOCK=1 ditto-operator workflow status";
 const TRANSFER: &str = "transfer(address,uint256)";
 const YEARLY: &str = "cron = \"0 9 1 1 *\"";
 const PAYOUT: &str = r#"
@@ -148,7 +150,7 @@ fn check_line(shared: &SharedDevnet, directory: &str, line: &str, budget: usize,
 
 /// Checks a workflow's `status` and its page.
 fn check_views(shared: &SharedDevnet, name: &str, id: u64) {
-    check_line(shared, name, &format!("ditto-operator workflow status {id} --node-url $URL"), 15, "active");
+    check_line(shared, name, &format!("{STATUS} {id} --node-url $URL"), 15, "active");
     // An operator's own requests would be counted too, so this process serves the page.
     check(shared, &format!("the page of {name}"), 15, "What it moved", |counter| {
         let network = &shared.devnet.network;
@@ -176,7 +178,7 @@ pub fn commands_keep_their_budgets_at_any_size(shared: &SharedDevnet) {
     check_views(shared, "edited", edited);
     shared.eventually("the runs", || (shared.devnet.wait(shared.devnet.tokens(payee)) >= RUNS).then_some(()));
     check_views(shared, "payout", payout);
-    let export = format!("ditto-operator workflow status {payout} --csv items.csv --node-url $URL; cat items.csv");
+    let export = format!("{STATUS} {payout} --csv items.csv --node-url $URL; cat items.csv");
     check_line(shared, "payout", &export, 25, ",executed,");
     shared.done("payout", &format!("ditto-operator workflow cancel {payout} --key {} --yes", shared.key()));
 }
