@@ -13,6 +13,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::{dailyBudgets
 use ditto_chain::{ContractsConfig, Request, Rpc, at};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::options::MAX_REPLACES;
 
 use crate::chain::history::Chains;
 use crate::chain::network::Network;
@@ -21,9 +22,12 @@ use crate::chain::published::Registered;
 use crate::chain::residence::Residence;
 use crate::chain::session_id::SessionId;
 use crate::chain::wallet::Wallet;
-use crate::chain::{publication_time, published, spent};
+use crate::chain::{index, publication_time, published, spent};
 use crate::model::decoder::Decoder;
 use crate::model::erc20::{balanceOfCall, transferCall};
+
+/// Most earlier versions of a workflow that are read in advance.
+const MAX_VERSIONS: usize = 128;
 
 /// The reads about a network whose addresses otherwise follow from earlier answers.
 pub(super) async fn network(rpc: &Rpc, contracts: &ContractsConfig, block: B256) {
@@ -44,8 +48,23 @@ pub(super) async fn network(rpc: &Rpc, contracts: &ContractsConfig, block: B256)
 pub(crate) async fn report_by_id(network: &Network, id: WorkflowId) {
     let Network { rpc, contracts, block, .. } = network;
     if let Ok(workflow) = rpc.call(contracts.registry, &workflowOfCall { id }, block.hash).await {
-        futures::join!(report(network, id, &workflow), balances(network, SessionId::from(&workflow)));
+        futures::join!(
+            report(network, id, &workflow),
+            balances(network, SessionId::from(&workflow)),
+            Box::pin(earlier_versions(network, id, &workflow)),
+        );
     }
+}
+
+/// A version names only its last predecessors, so reading a long line of them takes many round trips. They usually share its session.
+async fn earlier_versions(network: &Network, id: WorkflowId, workflow: &WorkflowRegistry::Workflow) {
+    if Workflow::new(id, workflow.clone(), 0).replaces().len() < MAX_REPLACES {
+        return;
+    }
+    let Ok(all) = index::from_state(network, workflow.account).await else { return };
+    let earlier = all.iter().rev().filter(|one| one.id < id && one.workflow.sessionKey == workflow.sessionKey);
+    let ids = Vec::from_iter(earlier.take(MAX_VERSIONS).map(|one| one.id));
+    let _answer = spent::latest_operations(network, workflow.account, &ids).await;
 }
 
 /// The account's balances of the tokens that a session may transfer.
