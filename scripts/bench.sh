@@ -59,6 +59,10 @@ if wanted burst; then
   "${burst[@]}" --operators 4 --unequal --report target/bench/burst-4-unequal.json
   "${burst[@]}" --calls-at-node --report target/bench/burst-node.json
 fi
+if wanted commands; then
+  programs
+  $python -m scenarios.commands --bin $bin --report target/bench/commands.json
+fi
 if wanted reaction; then
   programs
   reaction=("$bin/ditto-devnet" --link-ms 50)

@@ -34,6 +34,7 @@ TYPE_SETTINGS = {
     "workflows/sdk": "workflows/package-tests/tsconfig.json",
     "scripts/engine": "workflows/package-tests/tsconfig.json",
     "benches/runs": "workflows/package-tests/tsconfig.json",
+    "scenarios/commands": "workflows/package-tests/tsconfig.json",
     "workflows/dapp": "workflows/dapp/tsconfig.json",
     "crates/sandbox/src/sdk": "crates/sandbox/tsconfig.json",
 }
