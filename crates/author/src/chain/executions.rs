@@ -16,6 +16,7 @@ use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::task::{ConsentTerms, Occurrence, Share, WorkflowId};
 use ditto_protocol::userop::lane_of;
 use ditto_sandbox_api::Call;
+use memchr::memmem::find;
 use serde::Serialize;
 
 use crate::chain::cache::{self, Key};
@@ -340,10 +341,6 @@ fn operation<'a>(
     let signed = find(input, mark)?;
     let before = outcomes.filter_map(|found| Some((start(input, account, &found.1).filter(|at| *at < signed)?, found)));
     before.max_by_key(|(at, _)| *at).map(|(_, found)| found)
-}
-
-fn find(bytes: &[u8], part: &[u8]) -> Option<usize> {
-    bytes.windows(part.len()).position(|window| window == part)
 }
 
 #[cfg(test)]

@@ -8,8 +8,8 @@ use crate::registry::options::Takeover;
 use crate::registry::triggers::{Calendar, Span, Trigger};
 
 const HOUR: u64 = 3_600;
-/// How far to search for times of a cron schedule, in minutes: a year and a day.
-const MINUTES: u64 = 366 * 24 * 60;
+/// How far to search for times of a cron schedule, in seconds: a year and a day.
+const YEAR: u64 = 366 * 24 * HOUR;
 /// How far to search for times of an interval, in slots.
 const SLOTS: u64 = 1_000_000;
 
@@ -246,16 +246,12 @@ impl Workflow {
 
     /// The slots from `from` on that match all of its schedules, within a year.
     fn due_times(&self, from: Slot, schedule: SlotSchedule) -> impl Iterator<Item = Slot> {
-        let candidates: Box<dyn Iterator<Item = Slot>> = if self.has_cron() {
-            let first = schedule.start_seconds(from).div_ceil(60);
-            let minutes = first..first.saturating_add(MINUTES);
-            let mut last = None;
-            let slots = minutes.filter_map(move |minute| schedule.slot_at_ms(minute.saturating_mul(60_000)));
-            // A slot may be longer than a minute.
-            Box::new(slots.filter(move |slot| last.replace(*slot) != Some(*slot)))
-        } else {
-            Box::new(from..from.saturating_add(SLOTS))
-        };
-        candidates.filter(move |slot| self.schedule_names(*slot, &schedule))
+        let last = from.saturating_add(if self.has_cron() { YEAR / schedule.slot_seconds.max(1) } else { SLOTS });
+        let mut next = from;
+        std::iter::from_fn(move || {
+            let due_time = self.next_due_time(next, last, &schedule)?;
+            next = due_time.saturating_add(1);
+            Some(due_time)
+        })
     }
 }

@@ -12,7 +12,7 @@ use crate::chain::sponsor::Sponsor;
 use crate::dry_run::result::DryRun;
 use crate::model::amount::Amount;
 use crate::model::decoder::bytes as hex;
-use crate::model::project::Project;
+use crate::model::project::{MAX_CODE, Project};
 use crate::model::tokens::is_ether;
 use crate::model::units::{bytes, counted, date, grouped};
 use crate::system::{IS_NATIVE, println};
@@ -281,7 +281,7 @@ fn show_usage(run: &DryRun) {
         counted(used.rounds as usize, "round"),
         bytes(used.output_bytes as u64),
         bytes(used.code_bytes as u64),
-        bytes(limits.code_bytes.into()),
+        bytes(MAX_CODE as u64),
     );
     entry("used", &hanging(&line, INDENT));
 }
