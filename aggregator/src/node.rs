@@ -247,7 +247,7 @@ fn watcher(
 
 /// Creates the state directory, and waits while its disk is full.
 async fn prepare_disk(config: &AggregatorConfig, metrics: &Metrics) -> Result<(), StartError> {
-    owner::create_dir_all(&config.state_dir, 0o777)
+    owner::create_dir_all(&config.state_dir, 0o700)
         .map_err(|cause| StartError::StateDir { path: config.state_dir.clone(), cause })?;
     ditto_telemetry::disk::watch(&config.state_dir);
     let status = Status {

@@ -33,11 +33,11 @@ pub async fn examine(config: Result<Loaded<AggregatorConfig>, ConfigError>) -> V
         ledger(&mut findings, &config, key, is_running);
     }
     let mut chain_findings = Findings::default();
-    let (heads, stalled) = chain::examine(&mut chain_findings, chains, rules.target_chain).await;
-    let node_works = heads.contains_key(&rules.target_chain) && !stalled.contains(&rules.target_chain);
+    let (heads, ages) = chain::examine(&mut chain_findings, chains, rules.target_chain).await;
+    let node_works = ages.contains_key(&rules.target_chain);
     listener.examine(&mut findings, "aggregator", p2p, node_works).await;
     findings.extend(chain_findings.list());
-    clock::against_chains(&mut findings, rules.schedule(), &heads, &stalled);
+    clock::against_chains(&mut findings, rules.schedule(), &heads, &ages);
     pace::examine(&mut findings, rules, chains, &heads).await;
     let Some(head) = heads.get(&rules.target_chain) else {
         findings.skip("network", "rules and contracts", "needs a node of the target chain");

@@ -109,7 +109,7 @@ impl fmt::Display for Role {
 #[strum(serialize_all = "snake_case")]
 pub enum Refusal {
     /// Not registered, or not in a current operator set.
-    #[error("the key is not registered in the operator set")]
+    #[error("the key is in no current operator set: it is not registered, or has no power yet")]
     UnknownKey,
     /// Registered, but this network admits only operators on governance's whitelist.
     #[error("the operator is not on the network's whitelist")]

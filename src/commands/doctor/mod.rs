@@ -78,14 +78,14 @@ pub fn run_alone(
             }
         }
         let mut chain_findings = Findings::default();
-        let (heads, stalled_chains) =
+        let (heads, ages) =
             chain::examine(&mut chain_findings, &[(target.chain, target.endpoints.clone())].into(), target.chain).await;
         let listen_address = settings.telemetry.listen;
         let running = ports::answers("ditto-operator", listen_address).await;
         let executor_status = running.as_ref().and_then(|status| status.executor.clone());
         // An executor has no peers.
         let p2p = P2pConfig { listen: Vec::new(), bootstrap: Vec::new(), ..P2pConfig::default() };
-        let node_works = !heads.is_empty() && stalled_chains.is_empty();
+        let node_works = !heads.is_empty() && ages.len() == heads.len();
         ports::examine(&mut findings, "executor", listen_address, &p2p, running, node_works).await;
         findings.extend(chain_findings.list());
         let signer = key.ok().map(|key| key.address());
@@ -117,10 +117,9 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>, requires_votes:
     // Give no registration advice for a wrong consensus key: the user would register that key.
     let trusted_keys = if wrong_key { None } else { keys.as_ref() };
     let mut chain_findings = Findings::default();
-    let (heads, stalled_chains) =
-        chain::examine(&mut chain_findings, &config.chains, config.network.target_chain).await;
+    let (heads, ages) = chain::examine(&mut chain_findings, &config.chains, config.network.target_chain).await;
     let node_answers = heads.contains_key(&config.network.target_chain);
-    let node_works = node_answers && !stalled_chains.contains(&config.network.target_chain);
+    let node_works = ages.contains_key(&config.network.target_chain);
     listener.examine(&mut findings, "operator", &config.p2p, node_works).await;
     if config.p2p.bootstrap.is_empty() {
         let fix = "Name the aggregator's address in `p2p.bootstrap`: without it this operator finds only the peers that it has saved.";
@@ -135,7 +134,7 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>, requires_votes:
             }
         }),
         findings.separately(async |findings| {
-            clock::against_chains(findings, config.network.schedule(), &heads, &stalled_chains);
+            clock::against_chains(findings, config.network.schedule(), &heads, &ages);
             pace::examine(findings, &config.network, &config.chains, &heads).await;
         }),
         findings.separately(async |findings| match head {

@@ -26,7 +26,6 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig, head: u64
     let probes = chain.rpc.iter().map(|url| async move {
         let mut single = chain.clone();
         single.rpc = vec![url.clone()];
-        single.limits.retries = 0;
         let rpc = Arc::new(Rpc::new(id, &single)?);
         let anchor = rpc.log_anchor(head).await?;
         // If the search fails, the probe begins at the configured block, and reports its own failure.

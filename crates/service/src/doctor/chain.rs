@@ -1,7 +1,7 @@
 //! Checks each chain endpoint separately: whether it is on the right chain, keeps up, and supports the methods that
 //! an operator needs.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -11,6 +11,7 @@ use ditto_chain::{
     CallsAt, ChainConfig, ContractsConfig, EthCall, Head, LATEST, LogFilter, Obstacle, OwnCalls, Request, Rpc,
     RpcError, StateOverrides, at, obstacle, stall,
 };
+use ditto_protocol::clock::{Clock, SystemClock};
 use futures::future::join_all;
 
 use crate::doctor::finding::Findings;
@@ -20,8 +21,8 @@ use crate::doctor::limits::{self, SECTION, UNUSED_ADDRESS};
 pub type Chains = BTreeMap<u64, ChainConfig>;
 /// The newest block of each chain, from its most advanced node.
 pub type Heads = BTreeMap<u64, Head>;
-/// Chains whose nodes receive no new blocks.
-pub type StalledChains = BTreeSet<u64>;
+/// The seconds from each such block to its reading, by this machine's clock. A chain whose nodes receive no new blocks has none.
+pub type HeadAges = BTreeMap<u64, i64>;
 /// An endpoint that is this many blocks behind another one of the same chain lags.
 const MAX_LAG_BLOCKS: u64 = 3;
 /// A run may last a second and needs several reads in that time.
@@ -37,26 +38,27 @@ struct EndpointReport {
     label: String,
     findings: Findings,
     head: Option<Head>,
-    stalled: bool,
+    /// `None` if it receives no new blocks.
+    head_age: Option<i64>,
 }
 
 impl EndpointReport {
     fn unusable(label: String, findings: Findings) -> Self {
-        Self { label, findings, head: None, stalled: false }
+        Self { label, findings, head: None, head_age: None }
     }
 }
 
 /// Checks each endpoint separately. `target`: the chain on which operations execute.
-pub async fn examine(findings: &mut Findings, chains: &Chains, target: u64) -> (Heads, StalledChains) {
+pub async fn examine(findings: &mut Findings, chains: &Chains, target: u64) -> (Heads, HeadAges) {
     let mut heads = Heads::new();
-    let mut stalled = StalledChains::new();
+    let mut ages = HeadAges::new();
     for (id, chain) in chains {
         let contracts = if *id == target { chain.contracts } else { None };
         let nodes = (0..chain.rpc.len()).map(|index| check_endpoint(*id, chain, index, contracts));
         let nodes = join_all(nodes).await;
         let newest = nodes.iter().filter_map(|node| node.head).max_by_key(|head| head.number);
-        if newest.is_some() && nodes.iter().all(|node| node.stalled || node.head.is_none()) {
-            stalled.insert(*id);
+        if let Some(age) = nodes.iter().filter_map(|node| node.head_age).min() {
+            ages.insert(*id, age);
         }
         for node in nodes {
             findings.extend(node.findings.list());
@@ -75,7 +77,7 @@ pub async fn examine(findings: &mut Findings, chains: &Chains, target: u64) -> (
             heads.insert(*id, newest);
         }
     }
-    (heads, stalled)
+    (heads, ages)
 }
 
 async fn check_endpoint(
@@ -86,8 +88,6 @@ async fn check_endpoint(
 ) -> EndpointReport {
     let mut alone = chain.clone();
     alone.rpc = vec![chain.rpc[index].clone()];
-    // A rate limit is reported immediately instead of waiting for it.
-    alone.limits.retries = 0;
     let mut findings = Findings::default();
     let what = format!("chain {id}, node {index}");
     // The second client demands proofs of its answers' blocks.
@@ -120,6 +120,7 @@ async fn check_endpoint(
             return EndpointReport::unusable(what, findings);
         }
     };
+    let age = (SystemClock.now_ms() / 1_000).wrapping_sub(head.timestamp).cast_signed();
     let took = latency.as_millis();
     let detail = format!("answers in {took} ms, at block {}", head.number);
     let stall = stall(&rpc).await;
@@ -141,7 +142,7 @@ async fn check_endpoint(
         check_block_proof(&mut proof, proving, &what, chain),
     );
     findings.extend([methods, calls, depth, proof].into_iter().flat_map(Findings::list).collect());
-    EndpointReport { label: what, findings, head: Some(head), stalled: stall.is_some() }
+    EndpointReport { label: what, findings, head: Some(head), head_age: stall.is_none().then_some(age) }
 }
 
 async fn check_calls(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, calls: CallsAt) {

@@ -3,7 +3,7 @@
 use ditto_protocol::clock::{Clock, SlotSchedule, SystemClock};
 use ditto_telemetry::kernel_clock::KernelClock;
 
-use super::chain::{Heads, StalledChains};
+use super::chain::{HeadAges, Heads};
 use super::finding::Findings;
 
 const SECTION: &str = "clock";
@@ -12,9 +12,9 @@ const SECTION: &str = "clock";
 const GOOD_ERROR_MS: u64 = 100;
 /// The newest block may be this much in the future: its time is a whole second, and block producers may be slightly
 /// ahead.
-const AHEAD_SECONDS: u64 = 2;
+const AHEAD_SECONDS: i64 = 2;
 /// Unless the chain has stalled, an older newest block means that the endpoint lags or the clock is ahead.
-const OLD_SECONDS: u64 = 60;
+const OLD_SECONDS: i64 = 60;
 
 /// Asks the kernel whether its clock is synchronised.
 pub fn synchronised(findings: &mut Findings) {
@@ -40,28 +40,23 @@ pub fn synchronised(findings: &mut Findings) {
 }
 
 /// Compares the clock with the chains' newest blocks. Stalled chains are skipped.
-pub fn against_chains(findings: &mut Findings, schedule: SlotSchedule, heads: &Heads, stalled: &StalledChains) {
-    let now = SystemClock.now_ms() / 1_000;
-    for (chain, head) in heads {
+pub fn against_chains(findings: &mut Findings, schedule: SlotSchedule, heads: &Heads, ages: &HeadAges) {
+    for chain in heads.keys() {
         let what = format!("against chain {chain}");
-        if head.timestamp > now + AHEAD_SECONDS {
-            let detail = format!("its newest block is {} s in the future", head.timestamp - now);
-            findings.fail(SECTION, what, detail, "The clock is behind: synchronise it.");
-        } else if stalled.contains(chain) {
-            findings.skip(SECTION, what, "it has no new block: see \"chains\" below");
-        } else if now > head.timestamp + OLD_SECONDS {
-            let detail = format!("its newest block is {} s old, and others follow", now - head.timestamp);
-            findings.fail(
-                SECTION,
-                what,
-                detail,
-                "The clock is ahead: synchronise it. If it is right, the node lags behind its chain.",
-            );
-        } else {
-            findings.ok(SECTION, what, format!("its newest block is {} s old", now.saturating_sub(head.timestamp)));
+        match ages.get(chain).copied() {
+            None => findings.skip(SECTION, what, "it has no new block: see \"chains\" below"),
+            Some(age) if age < -AHEAD_SECONDS => {
+                let detail = format!("its newest block is {} s in the future", age.unsigned_abs());
+                findings.fail(SECTION, what, detail, "The clock is behind: synchronise it.");
+            }
+            Some(age) if age > OLD_SECONDS => {
+                let fix = "The clock is ahead: synchronise it. If it is right, the node lags behind its chain.";
+                findings.fail(SECTION, what, format!("its newest block is {age} s old, and others follow"), fix);
+            }
+            Some(age) => findings.ok(SECTION, what, format!("its newest block is {} s old", age.max(0))),
         }
     }
-    match schedule.slot_at_ms(now * 1_000) {
+    match schedule.slot_at_ms(SystemClock.now_ms()) {
         Some(slot) => findings.ok(SECTION, "slot", format!("it is slot {slot} now")),
         None => {
             let fix = "Is `network.genesis_seconds` right, or does the network begin later?";
