@@ -13,6 +13,7 @@ mod proving;
 mod quoting;
 mod round_trips;
 mod selection;
+mod unbatched;
 mod waiting;
 
 use std::num::NonZeroU32;
@@ -33,6 +34,7 @@ use self::pacer::Pacer;
 use self::quoting::{quote, without_credentials};
 use self::round_trips::RoundTrips;
 pub(crate) use self::selection::{batches, next};
+use self::unbatched::{Form, may_concern_form};
 use crate::endpoint::block_proof::BlockProofs;
 use crate::endpoint::chain_id_check::{CHAIN_ID_TTL, ChainIdCheck};
 use crate::endpoint::health::{Aside, Health, PauseReason};
@@ -120,6 +122,7 @@ pub(crate) struct Endpoint {
     trouble: Mutex<Option<(String, Option<Obstacle>)>>,
     /// Most requests in a batch: the configured number, or less if the endpoint refused that.
     batch_limit: AtomicUsize,
+    refuses_batches: AtomicBool,
     pub(crate) slow: Slow,
     /// The endpoint returned state that contradicts the block's header, so it is no longer used for state.
     false_state: AtomicBool,
@@ -198,6 +201,7 @@ impl Endpoint {
             health: Mutex::new(Health::new(limits)),
             trouble: Mutex::default(),
             batch_limit: AtomicUsize::new(batch),
+            refuses_batches: AtomicBool::new(false),
             slow: Slow::default(),
             false_state: AtomicBool::new(false),
             // A simulated chain never changes its id, and simulations must be deterministic.
@@ -500,9 +504,13 @@ impl Endpoint {
         Ok(replies)
     }
 
-    async fn exchange_at_once(&self, requests: &[&Request]) -> Result<Vec<Reply>, Fault> {
+    async fn exchange_as(&self, form: Form, requests: &[&Request]) -> Result<Vec<Reply>, Fault> {
         let first = self.ids.fetch_add(requests.len() as u64, Ordering::Relaxed);
         let body = jsonrpc::body(requests, first).map_err(|error| Fault::Garbled(error.to_string()))?;
+        let body = match form {
+            Form::Array => body,
+            Form::Object => body.trim_matches(['[', ']']).to_owned(),
+        };
         self.meters.bytes.increment(body.len() as u64);
         let (status, answer) = match &self.transport {
             Transport::Http(http) => self.post(http, body, requests.len()).await?,
@@ -531,9 +539,10 @@ impl Endpoint {
             Err(Refusal::Garbled(_)) if fault::is_web_page(&answer) => Err(Fault::WebPage),
             Err(Refusal::Garbled(cause)) => Err(Fault::Garbled(quote(&cause, &self.url))),
             Err(Refusal::Error(error)) if error.kind == Kind::RateLimit => Err(Fault::Limited(None)),
-            Err(Refusal::Error(error)) => {
-                Err(Fault::Refused(quote(&format!("{} {}", error.code, error.message), &self.url)))
-            }
+            Err(Refusal::Error(error)) => Err(Fault::Refused {
+                cause: quote(&format!("{} {}", error.code, error.message), &self.url),
+                may_concern_form: may_concern_form(&error),
+            }),
         }
     }
 

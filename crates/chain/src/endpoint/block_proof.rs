@@ -126,9 +126,13 @@ impl BlockProofs {
         self.are_required.store(true, Ordering::Relaxed);
     }
 
+    pub(crate) fn are_required(&self) -> bool {
+        self.are_required.load(Ordering::Relaxed)
+    }
+
     /// The request as a call, if it needs a proof.
     pub(crate) fn state_read(&self, request: &Request) -> Option<StateRead> {
-        if !self.are_required.load(Ordering::Relaxed) || request.is_verbatim {
+        if !self.are_required() || request.is_verbatim {
             return None;
         }
         let (call, form) = as_call(request, request.anchor.hash()?)?;

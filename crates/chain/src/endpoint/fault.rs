@@ -24,8 +24,9 @@ pub(crate) enum Fault {
     Garbled(String),
     #[error("its answer is not JSON-RPC: it is a web page; is the URL complete?")]
     WebPage,
-    #[error("it refused the batch: {0}")]
-    Refused(String),
+    /// If it `may_concern_form`, the endpoint may still answer a request that is not in a batch.
+    #[error("it refused the batch: {cause}")]
+    Refused { cause: String, may_concern_form: bool },
     #[error("some requests have no answer, or several")]
     Incomplete,
     #[error("{RATE_LIMITED}")]
@@ -59,7 +60,7 @@ impl Fault {
             Self::Unreachable(..) => 0,
             Self::Status { .. } => 1,
             Self::Garbled(_) | Self::WebPage => 2,
-            Self::Refused(_) => 3,
+            Self::Refused { .. } => 3,
             Self::Incomplete => 4,
             Self::Limited(_) => 5,
             Self::TooLarge => 6,

@@ -23,6 +23,7 @@ impl Endpoint {
         let mut replies = vec![Reply::None; requests.len()];
         let mut open: Vec<usize> = (0..requests.len()).collect();
         let mut max_batch = requests.len();
+        let is_single = requests.len() <= guards(requests) + 1;
         // Both count from the last answer.
         let mut refusals = 0;
         let mut deadline = Instant::now() + patience;
@@ -31,8 +32,11 @@ impl Endpoint {
             let per_second = self.pacer.rate().map_or(usize::MAX, |rate| rate as usize);
             let count = open.len().min(max_batch).min(per_second.max(guards(requests) + 1));
             let part: Vec<&Request> = open[..count].iter().map(|index| requests[*index]).collect();
+            let limit = self.batch_limit();
             let mut answers = match self.attempt(&part, sending.yields).await {
                 Err(Fault::Limited(_)) if sending.waits => Vec::new(),
+                // The checks around a single request made the batch too large, and the caller has nothing to split.
+                Err(Fault::TooMany) if is_single && self.batch_limit() < limit => continue,
                 answers => answers?,
             };
             // Guards prove something only if they are answered before and after their requests.

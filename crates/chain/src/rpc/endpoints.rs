@@ -141,6 +141,12 @@ impl Rpc {
         self.endpoints().iter().map(Endpoint::batch_limit).min().unwrap_or_default()
     }
 
+    /// Whether an endpoint is known to answer only requests that are not in a batch.
+    #[must_use]
+    pub fn refuses_batches(&self) -> bool {
+        self.endpoints().iter().any(Endpoint::refuses_batches)
+    }
+
     fn warn_unreachable(&self, endpoint: &Endpoint, fault: &Fault) {
         let chain = self.chain();
         let endpoint = &endpoint.name;

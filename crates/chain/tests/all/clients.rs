@@ -148,6 +148,88 @@ async fn a_smaller_batch_limit_is_learned_from_every_client_and_all_requests_are
 }
 
 #[tokio::test]
+async fn a_single_request_is_repeated_if_its_checks_exceed_the_batch_limit() {
+    for anchor in [Anchor::None, Anchor::Hash(HEAD), Anchor::Chain(BlockNumHash { number: 9, hash: HEAD })] {
+        let node = node(limited(1, |_| json_with(200, &error(&Value::Null, -32_600, "batch too large")))).await;
+        let rpc = rpc(&config(&node));
+        let answer = rpc.ask(balance(1).anchored(anchor)).await;
+        assert!(answer.is_ok(), "{anchor:?}: {answer:?}");
+        assert_eq!((rpc.taken_at_once(), rpc.refuses_batches()), (1, false), "{anchor:?}");
+    }
+}
+
+/// An endpoint that refuses every array with this message. Also returns the methods of its other requests.
+async fn without_batches(message: &'static str) -> (ChainConfig, Arc<Mutex<Vec<Value>>>) {
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let url = format!("http://{}", listener.local_addr().unwrap());
+    let methods = Arc::new(Mutex::new(Vec::new()));
+    let seen = methods.clone();
+    let handle = move |body: Bytes| {
+        let asked: Value = serde_json::from_slice(&body).unwrap();
+        if asked.is_array() {
+            return std::future::ready(json_with(200, &error(&Value::Null, -32_600, message)));
+        }
+        seen.lock().unwrap().push(asked["method"].clone());
+        std::future::ready(json_with(200, &work(&asked)))
+    };
+    tokio::spawn(async move { axum::serve(listener, Router::new().fallback(handle)).await });
+    (ChainConfig::new(vec![url.as_str().into()]), methods)
+}
+
+#[tokio::test]
+async fn an_endpoint_that_refuses_all_batches_gets_bare_requests() {
+    for message in ["Invalid Request", "batch requests are not supported", "batch too large"] {
+        for count in [1, 20] {
+            let (config, methods) = without_batches(message).await;
+            let rpc = rpc(&config);
+            let answers = rpc.ask_all((0..count).map(balance).collect()).await;
+            assert!(answers.iter().all(Result::is_ok), "{message}: {answers:?}");
+            assert_eq!((rpc.taken_at_once(), rpc.refuses_batches(), rpc.trouble()), (1, true, None), "{message}");
+
+            methods.lock().unwrap().clear();
+            let anchor = Anchor::Chain(BlockNumHash { number: 9, hash: HEAD });
+            assert!(rpc.ask(balance(1).anchored(anchor)).await.is_ok(), "{message}");
+            assert_eq!(*methods.lock().unwrap(), ["eth_getBlockByNumber", "eth_getBalance", "eth_getBlockByNumber"]);
+        }
+    }
+}
+
+#[tokio::test]
+async fn an_endpoint_without_batches_must_be_on_the_right_chain() {
+    let (config, methods) = without_batches("Invalid Request").await;
+    let message = Rpc::new(1, &config).unwrap().ask(balance(1)).await.unwrap_err().to_string();
+    assert!(message.contains("it is on chain 31337"), "{message}");
+    assert!(methods.lock().unwrap().iter().all(|method| method == "eth_chainId"));
+}
+
+#[tokio::test]
+async fn a_client_that_decides_runs_keeps_to_batches() {
+    let (config, methods) = without_batches("Invalid Request").await;
+    let rpc = rpc(&config);
+    rpc.check_chain_ids().await.unwrap();
+    assert!(rpc.refuses_batches());
+    methods.lock().unwrap().clear();
+    let rpc = rpc.with_block_proofs(&config).await.unwrap();
+    let anchor = Anchor::Chain(BlockNumHash { number: 9, hash: HEAD });
+    let message = rpc.ask(Request::block(8).anchored(anchor)).await.unwrap_err().to_string();
+    assert!(message.contains("it refused the batch"), "{message}");
+    assert!(methods.lock().unwrap().is_empty());
+}
+
+#[tokio::test]
+async fn a_refusal_for_another_reason_keeps_the_batch_limit() {
+    let node = node(Box::new(|asked| {
+        let is_refused = asked.iter().any(|one| one["method"] == "eth_getBalance");
+        is_refused.then(|| json_with(200, &error(&Value::Null, -32_600, "not on your plan")))
+    }))
+    .await;
+    let rpc = rpc(&config(&node));
+    let message = rpc.ask(balance(1)).await.unwrap_err().to_string();
+    assert!(message.contains("not on your plan"), "{message}");
+    assert_eq!((rpc.taken_at_once(), rpc.refuses_batches()), (100, false));
+}
+
+#[tokio::test]
 async fn no_batch_has_more_requests_than_configured_whatever_guards_it() {
     for batch in [1, 2, 3, 4, 10, 100] {
         let node = node(Box::new(|_| None)).await;

@@ -165,8 +165,7 @@ async fn check_block_proof(findings: &mut Findings, rpc: Rpc, what: &str, chain:
     };
     let reading = async { rpc.ask(Request::call(UNUSED_ADDRESS, &[], read_head(&rpc).await?.hash)).await };
     if let Err(error) = reading.await {
-        let fix =
-            "Operators take state only with that proof: use a current node that takes state overrides in eth_call.";
+        let fix = "Operators take state only with that proof: use a current node with batches and state overrides.";
         findings.fail(SECTION, what, format!("the proof of an answer's block: {error}"), fix);
     }
 }
@@ -208,12 +207,11 @@ async fn check_methods(
     let pair = vec![Request::chain_id(), Request::balance(UNUSED_ADDRESS, block)];
     let call = EthCall::new(UNUSED_ADDRESS, []);
     let (answers, called) = futures::join!(rpc.ask_all(pair), rpc.execute(&call, block));
+    let fix = "Operators read in JSON-RPC batches, at blocks by hash (EIP-1898): use a node that takes both.";
     match answers.into_iter().find_map(Result::err) {
+        None if rpc.refuses_batches() => findings.fail(SECTION, what, "it refuses all batches".to_owned(), fix),
         None => supported.push("batches"),
-        Some(error) => {
-            let fix = "Operators read in JSON-RPC batches, at blocks by hash (EIP-1898): use a node that takes both.";
-            findings.fail(SECTION, what, format!("a batch with a read by block hash: {error}"), fix);
-        }
+        Some(error) => findings.fail(SECTION, what, format!("a batch with a read by block hash: {error}"), fix),
     }
     let full = (0..rpc.batch()).map(|_| Request::balance(UNUSED_ADDRESS, block)).collect();
     let refused = rpc.ask_all(full).await.into_iter().find_map(Result::err);
@@ -222,7 +220,7 @@ async fn check_methods(
     if let Some(error) = refused {
         let fix = format!("Lower `chains.{}.batch`, or use a node that takes as many.", rpc.chain());
         findings.warn(SECTION, what, format!("a batch of {configured}: {error}"), fix);
-    } else if taken < configured {
+    } else if taken < configured && !rpc.refuses_batches() {
         let write = to_write(&format!("chains.{}.batch", rpc.chain()), &taken);
         let fix = format!("{write}. A node that takes more answers a slot's reads sooner.");
         findings.warn(SECTION, what, format!("it takes {taken} requests in a batch; {configured} are configured"), fix);
