@@ -10,7 +10,9 @@ use alloy::transports::http::reqwest::Url;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_chain::{CallsAt, ChainConfig, ContractsConfig, MockTransport, Rpc, StoragePrice};
+use ditto_evaluator::{Diagnostic, rendered};
 use ditto_protocol::edition::EditionStarts;
+use ditto_sandbox_api::outcome::Outcome;
 use ditto_workflow::registry::triggers::{KIND_INTERVAL, KIND_LIMIT};
 use futures::future::BoxFuture;
 use serde::Deserialize;
@@ -20,7 +22,9 @@ use crate::chain::block::{Block, Rules};
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
 use crate::chain::published::Registered;
+use crate::dry_run::script_run::ScriptResult;
 use crate::model::manifest::Manifest;
+use crate::model::outcome::Attempt;
 use crate::status::{Facts, Report};
 
 pub(crate) const GLAMSTERDAM: StoragePrice = StoragePrice(110_020);
@@ -182,4 +186,32 @@ pub(crate) fn revert(data: &[u8]) -> Value {
 pub(crate) fn report(found: Registered, facts: Facts) -> Report {
     let network = network(endpoint(|_, _| Ok(Value::Null)));
     Report::decide(WorkflowStatus::new(&network, found), facts)
+}
+
+/// A script's dry run without calls.
+pub(crate) fn dry_run(problems: Vec<Diagnostic>) -> ScriptResult {
+    let attempt = Attempt {
+        block: 1,
+        outcome: Outcome::Calls(Vec::new()),
+        calls: Vec::new(),
+        works: problems.is_empty(),
+        problems: rendered(&problems),
+        tells: true,
+        warnings: Vec::new(),
+        watching: Vec::new(),
+        has_broken_condition: false,
+    };
+    ScriptResult {
+        attempt,
+        problems,
+        warnings: Vec::new(),
+        renews: false,
+        spent: None,
+        items: Vec::new(),
+        has_begun: false,
+        run_wei: None,
+        gas: None,
+        is_incomplete: false,
+        is_empty: false,
+    }
 }

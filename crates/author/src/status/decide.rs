@@ -116,12 +116,10 @@ fn script_not_run(due: Option<&Due>) -> Finding {
 mod tests {
     use std::assert_matches;
 
-    use ditto_evaluator::{Diagnostic, rendered};
-    use ditto_sandbox_api::outcome::Outcome;
+    use ditto_evaluator::Diagnostic;
 
     use super::*;
-    use crate::dry_run::script_run::ScriptResult;
-    use crate::model::outcome::Attempt;
+    use crate::fixtures::dry_run;
     use crate::status::summary::Summary;
 
     const SINCE: u64 = 1_700_000_000;
@@ -136,33 +134,6 @@ mod tests {
 
     fn scripted(due: Due, script: ScriptCheck) -> Facts {
         Facts { due: Some(due), summary: Some(Summary::default()), script, ..Facts::default() }
-    }
-
-    fn dry_run(problems: Vec<Diagnostic>) -> ScriptResult {
-        let attempt = Attempt {
-            block: 1,
-            outcome: Outcome::Calls(Vec::new()),
-            calls: Vec::new(),
-            works: problems.is_empty(),
-            problems: rendered(&problems),
-            tells: true,
-            warnings: Vec::new(),
-            watching: Vec::new(),
-            has_broken_condition: false,
-        };
-        ScriptResult {
-            attempt,
-            problems,
-            warnings: Vec::new(),
-            renews: false,
-            spent: None,
-            items: Vec::new(),
-            has_begun: false,
-            run_wei: None,
-            gas: None,
-            is_incomplete: false,
-            is_empty: false,
-        }
     }
 
     fn conclusive(problems: Vec<Diagnostic>, persists: bool, owed: Option<Due>) -> ScriptCheck {

@@ -1,7 +1,12 @@
 //! Warns in advance that funds will not cover a workflow's next payment, also before its first one is due.
 
+use std::collections::BTreeSet;
+
+use alloy::primitives::{Address, U256};
+use alloy::sol_types::SolCall;
 use ditto_chain::RpcError;
 use ditto_evaluator::{Code, Diagnostic, Join, Severity};
+use ditto_sandbox_api::{Call, outcome};
 use ditto_workflow::policy::account;
 
 use super::failed_read::FailedRead;
@@ -9,10 +14,14 @@ use crate::chain::cost;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::items::{Ledger, Outcome};
 use crate::chain::network::Network;
+use crate::chain::owners::optional;
 use crate::chain::permissions::Permissions;
+use crate::chain::published::Registered;
 use crate::chain::read_error::rpc_cause;
 use crate::chain::session_id::SessionId;
 use crate::dry_run::payer::{self, Payer};
+use crate::dry_run::script_run::ScriptResult;
+use crate::model::erc20::{approveCall, balanceOfCall, transferCall, transferFromCall};
 use crate::model::payments::script;
 use crate::model::sentence::{self, Payments};
 use crate::model::state::State;
@@ -97,4 +106,30 @@ pub(super) fn check_gas(network: &Network, status: &WorkflowStatus, summary: &Su
     let prefund = status.found.prefund(&network.block, call_gas, &account::execute(&summary.calls));
     let lack = status.found.lacks_prefund(network, prefund.max(status.run_wei))?;
     Some(lack.with_severity(Severity::Warning))
+}
+
+/// The present balances on which a good dry run depends: the funds for gas, the ether, and the tokens that its calls spend.
+/// A dry run has clients of its own, so only these reads make a watcher's quiet checks notice a change.
+pub(super) async fn balances(
+    network: &Network,
+    found: &Registered,
+    attempted: &ScriptResult,
+) -> Result<Vec<U256>, RpcError> {
+    let calls = match &attempted.attempt.outcome {
+        outcome::Outcome::Calls(calls) if attempted.problems.is_empty() => calls,
+        _ => return Ok(Vec::new()),
+    };
+    let holder = |call: &Call| {
+        if call.data.starts_with(&transferCall::SELECTOR) || call.data.starts_with(&approveCall::SELECTOR) {
+            return Some(found.workflow.account);
+        }
+        transferFromCall::abi_decode(&call.data).ok().map(|transfer| transfer.from)
+    };
+    let spent = BTreeSet::from_iter(calls.iter().filter_map(|call| Some((Address::from(call.to), holder(call)?))));
+    let mut balances = vec![found.funds(), found.balance];
+    for (token, account) in spent {
+        let balance = optional(network.rpc.call(token, &balanceOfCall { account }, network.block.hash).await)?;
+        balances.push(balance.unwrap_or_default());
+    }
+    Ok(balances)
 }

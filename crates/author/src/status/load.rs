@@ -160,20 +160,23 @@ impl<'a> Loader<'a> {
         let now = network.block.timestamp;
         let overdue_since = due.as_ref().filter(|due| due.is_late == Ok(true)).map(|due| due.since);
         let latest_slot = due.as_ref().filter(|due| due.work.is_some()).map(|due| due.latest_slot);
-        let CachedRun { attempted, work, .. } = match self.memory.recent(now, overdue_since, latest_slot) {
+        let recent = self.memory.recent(network, &status.found, overdue_since, latest_slot).await?;
+        let CachedRun { attempted, work, .. } = match recent {
             Some(cached) => cached,
             None => {
                 let owed = due.as_ref().and_then(|due| due.work.clone());
                 let input = ScriptRun { network, nodes, found: &status.found, code, slot: None, owed };
                 let attempted = run(input.clone()).await.map_err(|error| FailedRead::from_dry_run(&error))?;
-                // Views show the dry run even if one of the next two steps fails.
+                // Views show the dry run even if one of the next steps fails.
                 self.facts.script = ScriptCheck::Inconclusive(attempted.clone());
                 attempted.ensure_complete()?;
                 let work = match &mut due {
                     Some(due) if due.has_begun || options.feeds.is_empty() => input.work(run, due, &attempted).await?,
                     _ => Work::NoCalls,
                 };
-                self.memory.cached.insert(CachedRun { at: now, overdue_since, latest_slot, attempted, work }).clone()
+                let balances = funds::balances(network, &status.found, &attempted).await?;
+                let cached = CachedRun { at: now, overdue_since, latest_slot, attempted, balances, work };
+                self.memory.cached.insert(cached).clone()
             }
         };
         let workflow = status.found.for_operators();

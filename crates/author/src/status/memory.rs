@@ -1,17 +1,21 @@
 //! What a watcher keeps between two assessments of a workflow.
 
+use alloy::primitives::U256;
+use ditto_chain::RpcError;
 use ditto_protocol::clock::Slot;
 
-use super::Report;
 use super::due_run::DueRun;
 use super::script::Work;
+use super::{Report, funds};
 use crate::chain::inspect::WorkflowStatus;
+use crate::chain::network::Network;
+use crate::chain::published::Registered;
 use crate::dry_run::script_run::ScriptResult;
 use crate::model::state::State;
 use crate::status::losses::Losses;
 
-/// A dry run without a problem is repeated after this many seconds, unless an operation, an event or an overdue run
-/// comes first.
+/// A dry run without a problem is repeated after this many seconds, unless an operation, an event, an overdue run
+/// or a lower balance comes first.
 const REPEAT_SECONDS: u64 = 600;
 
 /// Without a new operation, the search for expired events and due times is repeated after this many seconds.
@@ -46,6 +50,8 @@ pub(super) struct CachedRun {
     /// The open due time of its events, if it has any. A new event changes it.
     pub latest_slot: Option<Slot>,
     pub attempted: ScriptResult,
+    /// Its [`funds::balances`].
+    pub balances: Vec<U256>,
     pub work: Work,
 }
 
@@ -93,13 +99,53 @@ impl Memory {
         cached.attempted.problems.is_empty().then(|| search.min(cached.at + REPEAT_SECONDS))
     }
 
-    /// The last dry run, if it is still current and has found nothing wrong.
-    pub(super) fn recent(&self, now: u64, overdue_since: Option<u64>, latest_slot: Option<Slot>) -> Option<CachedRun> {
-        let cached = self.cached.as_ref()?;
-        let is_current = now < cached.at + REPEAT_SECONDS
+    /// The last dry run, if it is still current, has found nothing wrong, and none of its balances has fallen.
+    pub(super) async fn recent(
+        &self,
+        network: &Network,
+        found: &Registered,
+        overdue_since: Option<u64>,
+        latest_slot: Option<Slot>,
+    ) -> Result<Option<CachedRun>, RpcError> {
+        let Some(cached) = &self.cached else { return Ok(None) };
+        let is_current = network.block.timestamp < cached.at + REPEAT_SECONDS
             && cached.overdue_since == overdue_since
             && cached.latest_slot == latest_slot;
         let is_overdue = cached.work == Work::Owed && overdue_since.is_some();
-        (is_current && cached.attempted.problems.is_empty() && !is_overdue).then(|| cached.clone())
+        if !is_current || is_overdue || !cached.attempted.problems.is_empty() {
+            return Ok(None);
+        }
+        let balances = funds::balances(network, found, &cached.attempted).await?;
+        Ok(balances.iter().zip(&cached.balances).all(|(now, then)| now >= then).then(|| cached.clone()))
+    }
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use alloy::primitives::Address;
+    use alloy::sol_types::SolCall;
+    use ditto_sandbox_api::Call;
+    use ditto_sandbox_api::outcome::Outcome;
+
+    use super::*;
+    use crate::fixtures::{NOW, dry_run, endpoint, network, returned, twice};
+    use crate::model::erc20::{balanceOfCall, transferCall};
+
+    #[tokio::test]
+    async fn a_good_dry_run_is_repeated_once_its_tokens_or_its_gas_funds_fall() {
+        let holding = |tokens: u64| network(endpoint(move |_, _| returned::<balanceOfCall>(&U256::from(tokens))));
+        let depositing = |wei: u64| Registered { deposit: U256::from(wei), ..twice() };
+        let data = transferCall { to: Address::repeat_byte(2), amount: U256::from(5) }.abi_encode();
+        let mut attempted = dry_run(Vec::new());
+        attempted.attempt.outcome = Outcome::Calls(vec![Call { to: [9; 20], value: [0; 32], data }]);
+        let balances = funds::balances(&holding(5), &depositing(7), &attempted).await.unwrap();
+        let cached =
+            CachedRun { at: NOW, overdue_since: None, latest_slot: None, attempted, balances, work: Work::NoCalls };
+        let memory = Memory { cached: Some(cached), ..Memory::default() };
+        for (tokens, wei, is_reused) in [(5, 7, true), (6, 8, true), (4, 7, false), (5, 6, false)] {
+            let recent = memory.recent(&holding(tokens), &depositing(wei), None, None).await.unwrap();
+            assert_eq!(recent.is_some(), is_reused, "{tokens} tokens, {wei} wei");
+        }
     }
 }

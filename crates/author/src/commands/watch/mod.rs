@@ -1,8 +1,8 @@
 //! `workflow watch`: checks repeatedly, and notifies a webhook of problems and recoveries.
 //!
-//! Each script is tried every ten minutes, and at every check while it has a problem. A script that fails for another
-//! reason than missing funds causes a warning, and a notification only once a run is overdue. An incomplete check never
-//! counts as a recovery.
+//! Each script is tried every ten minutes, when a balance that it spends falls, and at every check while it has a problem.
+//! A script that fails for another reason than missing funds causes a warning, and a notification only once a run is
+//! overdue. An incomplete check never counts as a recovery.
 //!
 //! After a full check without problems, the next ones only confirm that its result is still valid (`calm`, `quiet`).
 
