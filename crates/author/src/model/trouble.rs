@@ -16,14 +16,25 @@ pub(crate) enum Kind {
     Failed,
     /// It was due and would have acted, and did not.
     Missed,
-    /// Its account can pay for a few runs only, or lacks the funds for its next payment.
+    /// An advance warning that its funds run low. In messages, and in the state of earlier releases, also the next two.
     Low,
+    /// It lacks the funds for its next payment.
+    Unfunded,
+    /// It cannot pay for the gas of its next run.
+    NoGas,
     /// The chain could not be read for a while.
     Blind,
     /// Its curator has announced an update or withdrawn its version, or it needs a new publication.
     Update,
     /// Governance is changing who can approve operations.
     Governance,
+}
+
+impl Kind {
+    /// Whether the funds are missing already. Messages call that [`Self::Low`] too.
+    fn is_shortage(self) -> bool {
+        matches!(self, Self::Unfunded | Self::NoGas)
+    }
 }
 
 /// A notification.
@@ -113,11 +124,16 @@ impl Open {
         key: String,
         name: &str,
         recovery: &str,
-        current: Vec<(Kind, String)>,
+        mut current: Vec<(Kind, String)>,
     ) -> Vec<(Option<Kind>, String)> {
+        // A shortage replaces the warning of one.
+        if current.iter().any(|(kind, _)| kind.is_shortage()) {
+            current.retain(|(kind, _)| *kind != Kind::Low);
+        }
+        let sent_as = |kind: Kind| if kind.is_shortage() { Kind::Low } else { kind };
         let before = self.0.remove(&key).unwrap_or_default();
         let new = current.iter().filter(|(kind, _)| !before.contains(kind));
-        let mut messages: Vec<_> = new.map(|(kind, text)| (Some(*kind), format!("{name} {text}"))).collect();
+        let mut messages: Vec<_> = new.map(|(kind, text)| (Some(sent_as(*kind)), format!("{name} {text}"))).collect();
         if !current.is_empty() {
             self.0.insert(key, current.into_iter().map(|(kind, _)| kind).collect());
         } else if !before.is_empty() {
@@ -238,5 +254,22 @@ mod tests {
         open.keep(&[6]);
         assert_eq!(open.update(Some(5), ("", ""), low()).len(), 1);
         assert_eq!(open.update(None, ("", ""), low()).len(), 0);
+    }
+
+    #[test]
+    fn each_shortage_is_sent_as_low_although_a_warning_is_open() {
+        // As earlier releases wrote it.
+        let mut open: Open = serde_json::from_str(r#"{"5":["low"]}"#).unwrap_or_default();
+        let mut result_of = |current: &[Kind]| {
+            let current = current.iter().map(|kind| (*kind, format!("{kind:?}"))).collect();
+            let messages = open.update(Some(5), ("5", "is well again"), current);
+            assert!(messages.iter().all(|message| message.trouble == Some(Kind::Low)), "{messages:?}");
+            Vec::from_iter(messages.into_iter().map(|message| message.text)).join(", ")
+        };
+        assert_eq!(result_of(&[Kind::Low]), "");
+        assert_eq!(result_of(&[Kind::NoGas, Kind::Low]), "5 NoGas");
+        assert_eq!(result_of(&[Kind::Unfunded, Kind::NoGas, Kind::Low]), "5 Unfunded");
+        assert_eq!(result_of(&[Kind::Unfunded, Kind::Low]), "");
+        assert_eq!(result_of(&[Kind::Low]), "5 Low", "the warning still applies");
     }
 }

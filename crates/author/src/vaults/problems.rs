@@ -16,7 +16,7 @@ pub(crate) fn troubles(workflow: &VaultWorkflow, now: u64, low: u64, patience: u
     let first_error = workflow.diagnostics.iter().find(|found| found.is_error());
     let is_refused = workflow.hindrance.is_some() && first_error.is_none_or(|error| error.code != Code::NotTried);
     match &workflow.hindrance {
-        Some(why) if is_broke => found.push((Kind::Low, format!("has run out of money: {why}"))),
+        Some(why) if is_broke => found.push((Kind::NoGas, format!("has run out of money: {why}"))),
         Some(why) if workflow.state == State::Resting => found.push((Kind::Failed, format!("failed: {why}"))),
         Some(_) if !is_refused => {}
         Some(why) => found.push((Kind::Missed, format!("will not run when it is due: {why}"))),
@@ -78,7 +78,7 @@ mod tests {
         assert_eq!(kinds(&workflow(990, 100, None)), []);
         assert_eq!(kinds(&workflow(900, 100, None)), [Kind::Missed], "nobody runs it");
         assert_eq!(kinds(&workflow(2_000, 19, None)), [Kind::Low]);
-        assert_eq!(kinds(&workflow(900, 0, Some("send it ether"))), [Kind::Low], "that is why it was missed");
+        assert_eq!(kinds(&workflow(900, 0, Some("send it ether"))), [Kind::NoGas], "that is why it was missed");
         assert_eq!(kinds(&workflow(2_000, 100, Some("too expensive"))), [Kind::Missed]);
         let resting = VaultWorkflow { state: State::Resting, ..workflow(900, 100, Some("it is suspended")) };
         assert_eq!(kinds(&resting), [Kind::Failed]);

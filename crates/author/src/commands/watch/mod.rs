@@ -507,8 +507,8 @@ impl<'a> Watcher<'a> {
         if open.record_check(id, failed_read.is_none(), MAX_FAILED_CHECKS) {
             found.extend(failed_read.map(|failed_read| (Kind::Blind, format!("cannot be checked: {failed_read}"))));
         }
-        let may_be_low =
-            open.has(id, Kind::Low) && report.facts.summary.as_ref().is_some_and(|summary| summary.lacks_payments);
+        let was_low = open.has(id, Kind::Low) || open.has(id, Kind::Unfunded);
+        let may_be_low = was_low && report.facts.summary.as_ref().is_some_and(|summary| summary.lacks_payments);
         let may_be_overdue = report.verdict.lacks_endpoint() && open.has(id, Kind::Missed);
         if report.failed_read.is_some() || lacks_report || may_be_low || may_be_overdue {
             open.carry_over(id, &mut found);

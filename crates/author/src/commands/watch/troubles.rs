@@ -9,7 +9,7 @@ use crate::chain::network::Network;
 use crate::model::state::State;
 use crate::model::trouble::Kind;
 use crate::model::units::date;
-use crate::status::{Finding, Report, Verdict};
+use crate::status::{Finding, Report};
 
 /// A workflow's current problems.
 #[derive(Default)]
@@ -40,22 +40,35 @@ pub(super) fn find(network: &Network, report: &Report, low: u64) -> Troubles {
     if should_run {
         found.extend(missed(report).map(|text| (Kind::Missed, text)));
     }
+    // Many scripts fail between their due times, so that is reported only with an overdue run.
+    let stops =
+        |found: &Finding| found.is_refusal() && !matches!(found, Finding::Predicted(_)) && !is_about_funds(found);
+    let is_stopped = should_run && report.findings.iter().any(stops);
+    // A failed or missed run has its causes in its own text.
+    if is_stopped && found.is_empty() {
+        let hindrances = report.hindrances().filter(|found| !is_about_funds(found));
+        let hindrances = Vec::from_iter(hindrances.map(ToString::to_string));
+        found.push((Kind::Missed, format!("cannot run: {}", hindrances.join("; "))));
+    }
     // `--low 0` asks for no advance warning.
     let headroom = if state == State::Active && low > 0 { report.headroom(network) } else { None };
-    let near = headroom.and_then(|headroom| headroom.nearly_reached());
     let for_gas = headroom.map_or_default(|headroom| format!(". For gas, {}", headroom.in_words()));
+    let refusal = |code: Code| {
+        let refusal = report.findings.iter().find(|found| should_run && found.is_refusal() && found.code() == code);
+        refusal.map(ToString::to_string)
+    };
+    let shortfall = report.facts.summary.as_ref().and_then(|summary| summary.shortfall.clone());
+    let shortfall = shortfall.or_else(|| refusal(Code::LacksFunds));
+    found.extend(shortfall.map(|lack| (Kind::Unfunded, format!("lacks funds: {lack}"))));
+    found.extend(refusal(Code::NoGasFunds).map(|lack| (Kind::NoGas, format!("lacks funds: {lack}{for_gas}"))));
+
     let few_runs = few_runs_left(network, report, low);
-    match few_runs.as_ref().map(ToString::to_string).or_else(|| lacks_funds(report)) {
-        Some(text) => found.push((Kind::Low, text + &for_gas)),
-        // A workflow that cannot run now has a more urgent report.
-        None if report.is_failing() => {}
-        None => found.extend(near.iter().map(|near| (Kind::Low, format!("stops if fees rise: {near}")))),
-    }
-    // Many scripts fail between their due times, so that is reported only with an overdue run.
-    let is_stopped = matches!(&report.verdict, Verdict::Refused { reason } if !matches!(reason, Finding::Predicted(_)));
-    if found.is_empty() && should_run && is_stopped {
-        let hindrances = Vec::from_iter(report.hindrances().map(ToString::to_string));
-        found.push((Kind::Missed, format!("cannot run: {}", hindrances.join("; "))));
+    let near = headroom.and_then(|headroom| headroom.nearly_reached());
+    // A workflow that cannot run now has a more urgent report.
+    match (&few_runs, &near) {
+        (Some(few), _) if !is_stopped => found.push((Kind::Low, format!("{few}{for_gas}"))),
+        (None, Some(near)) if !report.is_failing() => found.push((Kind::Low, format!("stops if fees rise: {near}"))),
+        _ => {}
     }
     Troubles { found, warnings: few_runs.into_iter().chain(near).collect() }
 }
@@ -98,13 +111,6 @@ fn few_runs_left(network: &Network, report: &Report, low: u64) -> Option<Diagnos
     Some(Code::NoGasFunds.warning(format!("runs out of gas money: {payer} can pay for about {left} more runs")))
 }
 
-fn lacks_funds(report: &Report) -> Option<String> {
-    let predicted =
-        report.findings.iter().find(|found| matches!(found, Finding::Predicted(_)) && is_about_funds(found));
-    let shortfall = report.facts.summary.as_ref()?.shortfall.clone().or(predicted.map(ToString::to_string))?;
-    Some(format!("lacks funds: {shortfall}"))
-}
-
 #[cfg(test)]
 mod tests {
     use serde_json::Value;
@@ -122,5 +128,22 @@ mod tests {
         assert!(matches!(found[..], [(Kind::Low, _)]), "{found:?}");
         assert_eq!(Vec::from_iter(warnings.iter().map(|warning| warning.code)), [Code::NoGasFunds]);
         assert!(find(&network, &report, 0).found.is_empty());
+    }
+
+    #[test]
+    fn a_warning_about_gas_hides_no_problem() {
+        let network = network(endpoint(|_, _| Ok(Value::Null)));
+        let kinds = |errors: &[Code]| {
+            let standing = errors.iter().map(|code| Finding::Checked(code.error("refused"))).collect();
+            let mut report = report(twice(), Facts { standing, ..Facts::default() });
+            report.status.run_wei = U256::ONE;
+            Vec::from_iter(find(&network, &report, 20).found.into_iter().map(|(kind, _)| kind))
+        };
+        assert_eq!(kinds(&[Code::FeeCap]), [Kind::Missed]);
+        assert_eq!(kinds(&[Code::LacksFunds]), [Kind::Unfunded, Kind::Low]);
+        assert_eq!(
+            kinds(&[Code::NoGasFunds, Code::LacksFunds, Code::FeeCap]),
+            [Kind::Missed, Kind::Unfunded, Kind::NoGas]
+        );
     }
 }
