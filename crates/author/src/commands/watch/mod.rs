@@ -407,7 +407,7 @@ impl<'a> Watcher<'a> {
         found.retain(|publication| !(publication.cancelled && self.cancelled.contains(&publication.id)));
         let status = inspect::all(network, account, found, summary::REPEATED, &self.names.known).await?;
         if !self.has_checked {
-            let running = status.iter().filter(|status| !is_finished(status.state)).count();
+            let running = status.iter().filter(|status| !status.state.is_over()).count();
             println!("watching {} of account {account}", counted(running, "workflow"));
         }
         let mut messages = Vec::new();
@@ -425,15 +425,13 @@ impl<'a> Watcher<'a> {
             let losses = once::losses(&report, &subject, open);
             self.is_well &= current.is_empty() && losses.is_empty();
             let has_given_up = losses.iter().any(|loss| loss.message.trouble == Some(Kind::Missed));
-            let recovery = match status.state {
-                State::Cancelled => "is cancelled",
-                State::Done => "is complete: it has executed `count` times",
-                State::Paused => "is paused",
-                _ if has_given_up => "is no longer overdue, but work was given up",
-                _ if open.has(id, Kind::Missed) && report.losses.is_incomplete => {
+            let recovery = match troubles::inactivity(status.state) {
+                Some(text) => text,
+                None if has_given_up => "is no longer overdue, but work was given up",
+                None if open.has(id, Kind::Missed) && report.losses.is_incomplete => {
                     "is no longer overdue, but it is unknown whether work was given up"
                 }
-                _ => "is well again",
+                None => "is well again",
             };
             let changes = open.update(Some(id), (&subject, recovery), current);
             let causes = report.findings.iter().filter(|found| !found.is_loss()).map(Finding::diagnostic);

@@ -78,6 +78,18 @@ pub(super) fn is_finished(state: State) -> bool {
     matches!(state, State::Cancelled | State::Done)
 }
 
+/// The text in place of a recovery, if a workflow's problems are over only because it does not run.
+pub(super) fn inactivity(state: State) -> Option<&'static str> {
+    match state {
+        State::Cancelled => Some("is cancelled"),
+        State::Done => Some("is complete: it has executed `count` times"),
+        State::Paused => Some("is paused"),
+        State::Revoked => Some("is revoked"),
+        State::Expired => Some("has expired"),
+        State::Waiting | State::Active | State::Resting => None,
+    }
+}
+
 pub(super) fn is_about_funds(problem: &Finding) -> bool {
     matches!(problem.code(), Code::LacksFunds | Code::NoGasFunds)
 }
@@ -145,5 +157,12 @@ mod tests {
             kinds(&[Code::NoGasFunds, Code::LacksFunds, Code::FeeCap]),
             [Kind::Missed, Kind::Unfunded, Kind::NoGas]
         );
+    }
+
+    #[test]
+    fn a_workflow_that_has_ended_does_not_recover() {
+        assert_eq!(inactivity(State::Revoked), Some("is revoked"));
+        assert_eq!(inactivity(State::Expired), Some("has expired"));
+        assert_eq!(inactivity(State::Active), None);
     }
 }
