@@ -161,7 +161,7 @@ pub(crate) fn contracts(manifest: &Manifest) -> anyhow::Result<ContractsConfig> 
         } else {
             ""
         };
-        format!("[chains.{target}.contracts] is missing in the manifest: your network's announcement names them{devnet}")
+        format!("[chains.{target}.contracts] is missing in the manifest: add them from your network's announcement, or pass `--network FILE`{devnet}")
     })
 }
 
@@ -263,7 +263,7 @@ mod tests {
         let devnet = result_of(GOOD);
         assert!(devnet.contains("[chains.31337.contracts]") && devnet.contains("`network.toml`"), "{devnet}");
         let other = result_of(&GOOD.replace("31337", "8453"));
-        assert!(other.ends_with("announcement names them"), "{other}");
+        assert!(other.ends_with("announcement, or pass `--network FILE`"), "{other}");
     }
 
     #[test]
