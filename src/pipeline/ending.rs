@@ -203,11 +203,6 @@ pub(crate) async fn remember(in_flight: &Arc<InFlight>, run: &Run, ending: &Endi
         // A later attempt would use a state that the occurrence was not about.
         Ending::Result(LocalResult::Nothing) if is_serial && (workflow.is_scheduled() || has_events) => {
             close(in_flight, vec![(workflow.id, *due_slot)], context).await;
-            if !workflow.is_scheduled() && !run.follows_backlog {
-                let hints = context.hints.clone();
-                let workflow = workflow.clone();
-                context.gate.pass(async move { hints.add(&workflow, Hint::NoEvents) }).await;
-            }
         }
         Ending::Result(LocalResult::Nothing) if !is_serial => {
             let in_flight = in_flight.clone();
