@@ -415,11 +415,12 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             async { if may_divide { self.try_each(session, own).await } else { self.try_tokens(session, own).await } };
         let (built, trials) = futures::join!(self.build(session, work), trying);
         let mut trials = trials?;
+        // The first call's fault does not depend on the skip records. A grant's redemption precedes that call.
+        let is_first = |index: usize| own[..index].iter().all(redeems_grant);
         let returned_false = |trials: &CallTrials, (fault, index)| {
-            // The first call's fault does not depend on the skip records.
             FailedCalls {
                 failures: trials.failures(own.len()),
-                is_independent: index == 0,
+                is_independent: is_first(index),
                 ..failed(fault, Some(index))
             }
             .into()
@@ -438,9 +439,10 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         // Skip records cost gas, so the payer may refuse only because of them. An attempt without them must give the same result.
         if may_divide
             && !refusal.depends_on_calls()
-            && let Some(found @ (_, 0)) = trials.returning_false(own, session.gas)?
+            && let Some((fault, index)) = trials.returning_false(own, session.gas)?
+            && is_first(index)
         {
-            return Ok(returned_false(&trials, found));
+            return Ok(returned_false(&trials, (fault, index)));
         }
         if !refusal.depends_on_calls() || (!may_divide && up_to_last_token(own).is_empty()) {
             return Ok(failed(Fault::blocking_run(refusal), None).into());
