@@ -278,8 +278,7 @@ impl Mirror {
         Some((fetch(evm, source, pin, &all).await?, written.is_some()))
     }
 
-    /// The slots that were written since the present pin. `None` if the mirror is too small for tracing to pay, or the node
-    /// does not report them.
+    /// The slots that were written since the present pin. `None` if tracing does not pay, or the node does not report them.
     async fn written(&mut self, evm: &Evm, source: &Source, pin: BlockNumHash) -> Option<HashSet<(Address, U256)>> {
         if self.state.read().slots.len() < self.trace_from {
             return None;
@@ -292,6 +291,10 @@ impl Mirror {
         {
             self.changes = ChangeSource::AccessLists;
             return Some(written);
+        }
+        // Providers price a trace like many calls, and a late step has more blocks to trace.
+        if source.endpoints.first().is_some_and(Endpoint::is_throttled) {
+            return None;
         }
         self.changes = ChangeSource::Traces;
         self.traces.attempt(pin.number, diffs::from_traces(source, &blocks)).await
