@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use ditto_protocol::clock::Slot;
 
-/// After a full backlog, the operator catches up for this many slots, by skipping up to half of them.
+/// After a full backlog, or a plan that ran out of time, the operator catches up for this many slots, by skipping up to half of them.
 const CATCH_UP_SLOTS: Slot = 32;
 
 #[derive(Debug, Default)]
@@ -16,11 +16,15 @@ pub(crate) struct Backlog {
 }
 
 impl Backlog {
+    pub(crate) fn catch_up_after(&self, slot: Slot) {
+        self.catches_up_until.fetch_max(slot + CATCH_UP_SLOTS, Ordering::Relaxed);
+    }
+
     /// Whether to skip a slot. `is_waiting` tells if a later slot could be planned now. A slot is skipped once
     /// `max_waiting` later ones wait; while catching up, one suffices unless the slot is preferred.
     pub(crate) fn skips(&self, slot: Slot, max_waiting: Slot, is_waiting: impl Fn(Slot) -> bool) -> bool {
         if is_waiting(slot + max_waiting) {
-            self.catches_up_until.store(slot + CATCH_UP_SLOTS, Ordering::Relaxed);
+            self.catch_up_after(slot);
             return true;
         }
         let catches_up = slot < self.catches_up_until.load(Ordering::Relaxed);

@@ -67,8 +67,15 @@ impl Plan {
             scheduler: &self.scheduler,
             occurrences: &self.occurrences,
         };
+        let scheduling = async {
+            scheduler.run(&self.occurrences, &self.budget.visits, &context, sender).await;
+            // Otherwise each waiting slot would get the scheduler only for one slot's length, and run out of time too.
+            if context.end.expired() {
+                self.budget.backlog.catch_up_after(context.slot);
+            }
+        };
         tokio::join!(
-            scheduler.run(&self.occurrences, &self.budget.visits, &context, sender).boxed(),
+            scheduling.boxed(),
             OptionFuture::from(delegating),
             self.work_on_list(woken.fuse(), &queue).boxed(),
             self.check_lane(&queue, Origin::Proposed, &|| ()),
