@@ -42,6 +42,8 @@ const HORIZON: f64 = 0.5;
 const REFILL_ROUND_TRIPS: u32 = 5;
 /// The horizon, including those round trips, is at most this share of the remaining validity.
 const LONGEST_HORIZON: f64 = 0.8;
+/// Full nodes have the state of at least this many blocks.
+const STATE_BLOCKS: u64 = 64;
 
 /// A transaction's demand for block space.
 #[derive(Clone, Copy, Debug)]
@@ -193,9 +195,10 @@ impl ChainView {
         self.network_gas.get_or_try_init(read).await.copied()
     }
 
-    /// Whether an account has a transaction in the endpoint's pool or in the recent blocks.
-    pub(super) async fn is_sending(&self, rpc: &Rpc, account: Address) -> Result<bool, RpcError> {
-        let before = self.space.blocks().first().map_or(0, |block| block.number.saturating_sub(1));
+    /// Whether an account has a transaction in the endpoint's pool, in the recent blocks, or in the last `period`.
+    pub(super) async fn is_sending(&self, rpc: &Rpc, account: Address, period: Duration) -> Result<bool, RpcError> {
+        let blocks = (self.space.blocks_in(period) as u64).min(STATE_BLOCKS).max(self.space.blocks().len() as u64);
+        let before = self.head.number.saturating_sub(blocks);
         let (before, pending) =
             tokio::try_join!(rpc.nonce(account, before.into()), rpc.nonce(account, BlockId::pending()))?;
         Ok(pending > before)

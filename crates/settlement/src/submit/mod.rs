@@ -72,6 +72,8 @@ use crate::ledger::{Ledger, LedgerError};
 const NONCE_TRIES: usize = 4;
 /// A certificate waits for earlier ones for at most a slot divided by this.
 const ORDER_WAIT_DIVISOR: u32 = 4;
+/// An aggregator counts as at work for this long after a transaction: two attempts of a run on a rollup.
+const AT_WORK: Duration = Duration::from_secs(36);
 
 pub struct Submit {
     /// The target chain.
@@ -329,7 +331,8 @@ impl Submit {
     async fn ensure_aggregator_had_a_block(&self, certified: &Certified, view: &ChainView) -> Result<(), SubmitError> {
         let batch = &certified.batch;
         let next_second = batch.seen_ms / 1_000 + 1;
-        if view.head.timestamp < next_second && view.is_sending(&self.rpc, batch.proposed.proposal.aggregator).await? {
+        let aggregator = batch.proposed.proposal.aggregator;
+        if view.head.timestamp < next_second && view.is_sending(&self.rpc, aggregator, AT_WORK).await? {
             return Err(SubmitError::NotYet(next_second));
         }
         Ok(())
@@ -356,7 +359,7 @@ impl Submit {
         }
         let batch = &certified.batch;
         let is_first = self.right_of_way.after_deadline(batch, self.account.address())? == Some(0);
-        if is_first && !view.is_sending(&self.rpc, batch.proposed.proposal.aggregator).await? {
+        if is_first && !view.is_sending(&self.rpc, batch.proposed.proposal.aggregator, Duration::ZERO).await? {
             return Ok(());
         }
         Err(SubmitError::ChainFull { head: view.head.number })

@@ -66,6 +66,16 @@ fn distant_endpoints_delay_runs_that_skip_failures_and_do_not_stop_them() {
     }
 }
 
+/// In their order: an idle script with younger events; a grant and a token that returns `false`; a standby's late blocks;
+/// traces at a rate limit; and plans that run out of time.
+#[test]
+fn late_and_limited_endpoints_lose_no_run_and_no_fee() {
+    for seed in ["25000055", "25000278", "25000302", "25000476", "25000653"] {
+        let text = sim(&["--seed", seed]);
+        assert!(text.contains(" executed, ") && !text.contains("BROKEN"), "{text}");
+    }
+}
+
 /// The five are: the slot's logs; the account's nonce, funds and session; the dry runs, which depend on both; the
 /// submitter's simulation; and the transaction. A script's read adds one, and so does an execution in the pin's own block.
 #[test]
