@@ -2,8 +2,10 @@
 
 import argparse
 import shutil
+import signal
 import time
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
 from pathlib import Path
 
 from scenarios.chain import CHAIN_ID
@@ -20,18 +22,27 @@ VALIDITY_SLOTS = 7
 WORKFLOWS = 120
 FUNDS = 10**6
 NEEDED = "operator-0"
-# The runs that it has in progress. Each waits for the endpoint, so this limits its speed on any machine.
-NEEDED_RUNS = 4
-# Its endpoint's requests a second in each measurement, where 0 is no limit.
-RATES = (0, 25)
 SETTLING_SLOTS = 10
 MEASURED_SLOTS = 30
 
 
-class SmallServerNetwork(JobNetwork):
-    """The first operator has a small server, and an endpoint of its own. In a quorum, the last one is down."""
+@dataclass(frozen=True)
+class Limits:
+    """Those of the needed operator, where 0 is none."""
+
+    # Each run in progress waits for the endpoint, so this limits its speed on any machine.
+    runs: int = 0
+    requests_per_second: int = 0
+
+
+CASES = (Limits(runs=4), Limits(requests_per_second=25), Limits(runs=4, requests_per_second=25))
+
+
+class LimitedNetwork(JobNetwork):
+    """The first operator has limits, and an endpoint of its own. In a quorum, the last one is down."""
 
     own_endpoint: Proxy
+    limits = CASES[0]
 
     def found(self) -> None:
         super().found()
@@ -43,8 +54,19 @@ class SmallServerNetwork(JobNetwork):
         self.own_endpoint = Proxy(self, "own-endpoint", self.chain, round_trip_ms=LATENCY_MS)
 
     def launch(self, name: str) -> None:
-        own = {f"chains.{CHAIN_ID}.rpc": [self.own_endpoint.url], "stages.simulate.workers": NEEDED_RUNS}
+        own: dict[str, object] = {f"chains.{CHAIN_ID}.rpc": [self.own_endpoint.url]}
+        if self.limits.runs:
+            own["stages.simulate.workers"] = self.limits.runs
         self.start_node(name, overrides=self.overrides() | (own if name == NEEDED else {}))
+
+    def limit(self, limits: Limits) -> None:
+        """Restarts the needed operator. Its start has no rate limit."""
+        self.limits = limits
+        self.stop(NEEDED, signal.SIGTERM)
+        self.own_endpoint.set_faults(round_trip_ms=LATENCY_MS)
+        self.launch(NEEDED)
+        self.wait_for(NEEDED, self.nodes[NEEDED].is_ready)
+        self.own_endpoint.set_faults(round_trip_ms=LATENCY_MS, provider={"rate": limits.requests_per_second})
 
     def launch_all(self) -> None:
         super().launch_all()
@@ -114,17 +136,18 @@ class SteadyEvents(Job):
 
 
 def measure(binaries: Path, operators: int) -> list[float]:
-    """The runs in a slot, at each of `RATES`."""
+    """The runs in a slot, in each of the `CASES`."""
     shape = {"operators": operators, "latency_ms": LATENCY_MS, "calls_at_node": True}
-    with SmallServerNetwork.temporary("steady-events", binaries, **shape) as network:
+    with LimitedNetwork.temporary("steady-events", binaries, **shape) as network:
         network.found()
         job = SteadyEvents(network, Size(is_small=False, scale=1))
         job.prepare()
         network.start_nodes()
         figures = []
-        for rate in RATES:
-            network.own_endpoint.set_faults(round_trip_ms=LATENCY_MS, provider={"rate": rate})
+        for limits in CASES:
+            network.limit(limits)
             figures.append(job.runs_per_slot())
+        network.limit(Limits())
         job.run()
     return figures
 
@@ -133,9 +156,8 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="python -m scenarios.jobs.steady_events", description=__doc__)
     parser.add_argument("--bin", type=Path, default=ROOT / "target/debug", metavar="DIR", help="directory of the binaries")
     binaries = parser.parse_args().bin
-    for rate, alone, quorum in zip(RATES, measure(binaries, 1), measure(binaries, 4), strict=True):
-        limit = f"{rate} requests a second" if rate else "no rate limit"
-        print(f"{limit}: the quorum executes {quorum:.1f} runs a slot, {quorum / alone:.0%} of its needed operator's {alone:.1f}")
+    for limits, alone, quorum in zip(CASES, measure(binaries, 1), measure(binaries, 4), strict=True):
+        print(f"{limits}: the quorum executes {quorum:.1f} runs a slot, {quorum / alone:.0%} of its needed operator's {alone:.1f}")
 
 
 if __name__ == "__main__":
