@@ -10,7 +10,7 @@ use ditto_service::doctor::{
     Finding, Findings, Listener, chain, clock, config, disk, network, pace, resolver, storage,
 };
 use ditto_settlement::ledger::{self, LedgerError};
-use ditto_settlement::{Role, contracts_check, edition_check, examine_latency, fee_check};
+use ditto_settlement::{Role, contracts_check, edition_check, examine_latency, fee_check, with_announced_builders};
 
 use crate::config::AggregatorConfig;
 
@@ -51,7 +51,8 @@ pub async fn examine(config: Result<Loaded<AggregatorConfig>, ConfigError>) -> V
     fee_check::examine_room(&mut findings, rules, chains, head).await;
     governance::examine(&mut findings, &config, head).await;
     fee_check::examine(&mut findings, "submission", submission, rules, head);
-    examine_latency(&mut findings, Role::Aggregator, rules, chains, Some(submission), head).await;
+    let submission = with_announced_builders(submission, rules, chains).await;
+    examine_latency(&mut findings, Role::Aggregator, rules, chains, Some(&submission), head).await;
     if let Some(key) = key {
         submitter::balance(&mut findings, &config, key, head).await;
     }

@@ -53,4 +53,4 @@ pub use challenge::budget::ChallengesConfig;
 pub use challenge::challenger::{Answer, Challenger, Reason};
 pub use challenge::slasher::{L1Proof, SlasherClient};
 pub use challenge::watcher::Watcher;
-pub use latency_check::{Role, examine as examine_latency};
+pub use latency_check::{Role, examine as examine_latency, with_announced_builders};

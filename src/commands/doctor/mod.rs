@@ -17,16 +17,17 @@ mod workers;
 
 use alloy::hex::encode_prefixed;
 use clap::Args;
-use ditto_chain::{Head, RpcUrl};
+use ditto_chain::Head;
 use ditto_config::Loaded;
 use ditto_host::terminal::with_causes;
 use ditto_p2p::P2pConfig;
-use ditto_protocol::network::announced_route;
 use ditto_service::doctor::{
     Finding, Findings, Listener, chain, clock, config, disk, network, pace, ports, resolver, show, storage,
 };
-use ditto_settlement::config::SubmissionConfig;
-use ditto_settlement::{Role, contracts_check, edition_check, examine_latency, fee_check, signer_check};
+use ditto_settlement::{
+    Role, contracts_check, edition_check, examine_latency, fee_check, signer_check, with_announced_builders,
+};
+use futures::future::OptionFuture;
 
 use super::executor::{ExecutorTarget, settings};
 use crate::config::OperatorConfig;
@@ -152,7 +153,11 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>, requires_votes:
                 both_chains::examine(findings, &config, keys).await;
             }
         }),
-        async { if node_answers { standby_submission(&config).await } else { None } },
+        OptionFuture::from((node_answers && config.standby.enabled).then(|| with_announced_builders(
+            &config.standby.submission,
+            &config.network,
+            &config.chains
+        ))),
     );
     findings.extend([registry, times, rules].concat());
     // This measures the endpoint, so no other check runs meanwhile.
@@ -168,20 +173,6 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>, requires_votes:
         vaults::examine(&mut findings, &target, &config.executor, signer, head, executor_status.as_ref()).await;
     }
     findings.list()
-}
-
-/// The standby's settings, with the announced builders if it has no route of its own. Otherwise the check of the latency,
-/// which runs alone, would have to read the announcement.
-async fn standby_submission(config: &OperatorConfig) -> Option<SubmissionConfig> {
-    let mut submission = config.standby.enabled.then(|| config.standby.submission.clone())?;
-    if submission.builders.is_none()
-        && submission.rpc.is_empty()
-        && let Some(network) = edition_check::with_announcement(&config.network, &config.chains).await
-        && let Some(route) = announced_route(&network.adopted)
-    {
-        submission.builders = Some(route.builders.into_iter().map(RpcUrl::from).collect());
-    }
-    Some(submission)
 }
 
 /// The network's rules and contracts.

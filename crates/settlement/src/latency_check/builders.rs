@@ -4,32 +4,24 @@ use std::net::IpAddr;
 use std::time::Instant;
 
 use alloy::transports::http::reqwest::Url;
-use ditto_announcement::Announcement;
-use ditto_chain::{ChainConfig, Head, Rpc, RpcError, RpcUrl};
-use ditto_protocol::network::{NetworkConfig, Route, announced_route};
+use ditto_chain::{Head, Rpc, RpcError, RpcUrl};
+use ditto_protocol::network::{NetworkConfig, announced_route};
 use ditto_service::doctor::Findings;
+use ditto_service::doctor::chain::Chains;
 use ditto_tx::probe_builder;
 use futures::future::join_all;
 
 use super::SECTION;
 use crate::config::SubmissionConfig;
+use crate::edition_check::with_announcement;
 
 const FIX: &str = "Check the URL and the firewall. If the network announces this builder, tell its governance.";
 
-pub(super) async fn examine(
-    findings: &mut Findings,
-    rpc: &Rpc,
-    network: &NetworkConfig,
-    chain: &ChainConfig,
-    submission: Option<&SubmissionConfig>,
-    head: &Head,
-) {
+pub(super) async fn examine(findings: &mut Findings, rpc: &Rpc, submission: Option<&SubmissionConfig>, head: &Head) {
     let Some(submission) = submission else { return };
-    let route = match submission.route(None) {
-        Some(own) => Some(own),
-        None => announced(network, chain).await,
+    let Some(route) = submission.route(None) else {
+        return findings.skip(SECTION, "builders", "cannot read the announcement");
     };
-    let Some(route) = route else { return findings.skip(SECTION, "builders", "cannot read the announcement") };
     if route.builders.is_empty() {
         return;
     }
@@ -55,18 +47,20 @@ pub(super) async fn examine(
     }
 }
 
-/// The announced route, from the first endpoint that returns the announcement. The errors are not shown, because they
-/// name command-line flags instead of this node's configuration.
-async fn announced(network: &NetworkConfig, chain: &ChainConfig) -> Option<Route> {
-    for node in &chain.rpc {
-        if let Ok(announcement) = Announcement::read(node, chain.contracts?.attestation_center).await {
-            // Clones share what they adopt, which would change the other checks.
-            let network = NetworkConfig { adopted: Default::default(), ..network.clone() };
-            announcement.adopt(&network);
-            return announced_route(&network.adopted);
-        }
+/// The settings, with the announced builders if they have no route of their own.
+pub async fn with_announced_builders(
+    submission: &SubmissionConfig,
+    network: &NetworkConfig,
+    chains: &Chains,
+) -> SubmissionConfig {
+    let mut submission = submission.clone();
+    if submission.route(None).is_none()
+        && let Some(network) = with_announcement(network, chains).await
+        && let Some(route) = announced_route(&network.adopted)
+    {
+        submission.builders = Some(route.builders.into_iter().map(RpcUrl::from).collect());
     }
-    None
+    submission
 }
 
 /// A rehearsal may have a public chain's id and announcement, and must not reach that chain's builders.

@@ -11,13 +11,14 @@ use ditto_protocol::network::NetworkConfig;
 use ditto_service::doctor::Findings;
 use ditto_service::doctor::chain::Chains;
 
+pub use self::builders::with_announced_builders;
 use self::requests::Idle;
 pub use self::requests::Role;
 use crate::config::SubmissionConfig;
 
 const SECTION: &str = "latency";
 
-/// Runs the checks concurrently. `submission` is `None` for a node that submits nothing.
+/// Runs the checks concurrently. `submission` comes from [`with_announced_builders`], and is `None` for a node that submits nothing.
 pub async fn examine(
     findings: &mut Findings,
     role: Role,
@@ -32,7 +33,7 @@ pub async fn examine(
     let (measured, is_subscribed, ()) = tokio::join!(
         delay::measure(&rpc, head),
         subscription::examine(findings, network.target_chain, chain),
-        builders::examine(&mut builder_findings, &rpc, network, chain, submission, head),
+        builders::examine(&mut builder_findings, &rpc, submission, head),
     );
     findings.extend(builder_findings.list());
     let lag = network.pin_times(network.target_chain, chain.pin_lag_seconds).announced_lag(u64::MAX);

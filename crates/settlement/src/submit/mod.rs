@@ -72,7 +72,8 @@ use crate::ledger::{Ledger, LedgerError};
 const NONCE_TRIES: usize = 4;
 /// A certificate waits for earlier ones for at most a slot divided by this.
 const ORDER_WAIT_DIVISOR: u32 = 4;
-/// An aggregator counts as at work for this long after a transaction: two attempts of a run on a rollup.
+/// An aggregator counts as at work for this long after a transaction, as far as nodes have the state. A run on a rollup is
+/// attempted twice in that time.
 const AT_WORK: Duration = Duration::from_secs(36);
 
 pub struct Submit {

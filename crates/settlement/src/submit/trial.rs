@@ -193,7 +193,7 @@ impl Submit {
     async fn read_probe(&self, certified: &Certified, data: &Bytes, gas: u64, answer: Option<Answer>) -> Probed {
         let overhead = probe_gas(data, gas);
         let mut answer = self.rpc.decode::<Bytes>(answer);
-        // Under EIP-8037, geth hides a call's gas beyond the cap from `gasleft()`. What works with less gas works with more.
+        // Under EIP-8037, a node may hide a call's gas beyond the cap from `gasleft()`. What works with less gas works with more.
         if matches!(answer, Err(RpcError::Reverted(_))) && gas.saturating_add(overhead) > call::GAS_CAP {
             let request = self.probe_request(certified, data, call::GAS_CAP.saturating_sub(overhead), overhead);
             answer = self.rpc.decode(self.ask_checked(certified, vec![request]).await?.pop());

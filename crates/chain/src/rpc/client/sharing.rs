@@ -221,16 +221,14 @@ impl Cache {
     fn settle(&mut self, request: &Request, answer: &Answer) {
         // The entry is gone if the head was read meanwhile.
         let Some(entry) = self.entries.get_mut(request) else { return };
-        let bytes = match answer {
-            Ok(result) if result.get() != "null" && !result.get().contains(r#""blockHash":null"#) => result.get().len(),
-            Err(RpcError::Reverted(data)) => data.len(),
-            _ => {
-                *entry = Entry::Failed;
-                return;
-            }
+        let kept_bytes = match answer {
+            Ok(result) if result.get() == "null" || result.get().contains(r#""blockHash":null"#) => None,
+            Ok(result) => Some(result.get().len()),
+            Err(RpcError::Reverted(data)) => Some(data.len()),
+            Err(_) => None,
         };
-        *entry = Entry::Answered(answer.clone());
-        self.bytes += request.params.len() + bytes;
+        *entry = if kept_bytes.is_some() { Entry::Answered(answer.clone()) } else { Entry::Failed };
+        self.bytes += request.params.len() + kept_bytes.unwrap_or_default();
         if self.bytes > MAX_BYTES {
             *self = Self { was_emptied: true, ..Self::default() };
         }

@@ -119,7 +119,7 @@ async fn a_read_is_not_sent_once_its_askers_have_left() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_request_that_is_asked_anew_gets_no_kept_answer() {
+async fn an_uncached_request_gets_no_kept_answer() {
     let (rpc, node) = client();
     let request = Request::balance(Address::ZERO, at(BLOCK));
     rpc.ask(request.clone()).await.unwrap();
