@@ -157,7 +157,7 @@ def main() -> None:
     parser.add_argument("--bin", type=Path, default=ROOT / "target/debug", metavar="DIR", help="directory of the binaries")
     binaries = parser.parse_args().bin
     for limits, alone, quorum in zip(CASES, measure(binaries, 1), measure(binaries, 4), strict=True):
-        print(f"{limits}: the quorum executes {quorum:.1f} runs a slot, {quorum / alone:.0%} of its needed operator's {alone:.1f}")
+        print(f"{limits}: the quorum executes {quorum:.1f} runs a slot, and its needed operator alone {alone:.1f}")
 
 
 if __name__ == "__main__":
