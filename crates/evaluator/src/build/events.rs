@@ -411,8 +411,10 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let is_divisible = count > 1;
         let work = Work { calls: calls.to_vec(), events, skipped, spent, is_divisible, reads, ..self.empty_work() };
         let may_divide = count > 1 || self.skips_failures();
+        // Trying each call at once saves round trips after a failure, but takes a request that other runs cannot share.
+        let tries_each = may_divide && !self.chain.is_throttled();
         let trying =
-            async { if may_divide { self.try_each(session, own).await } else { self.try_tokens(session, own).await } };
+            async { if tries_each { self.try_each(session, own).await } else { self.try_tokens(session, own).await } };
         let (built, trials) = futures::join!(self.build(session, work), trying);
         let mut trials = trials?;
         // The first call's fault does not depend on the skip records. A grant's redemption precedes that call.
@@ -447,7 +449,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if !refusal.depends_on_calls() || (!may_divide && up_to_last_token(own).is_empty()) {
             return Ok(failed(Fault::blocking_run(refusal), None).into());
         }
-        if !may_divide {
+        if !tries_each {
             trials = self.try_each(session, own).await?;
         }
         let outcomes = &trials.outcomes;

@@ -19,7 +19,7 @@ use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::bindings::dry_run::DryRun;
 use ditto_chain::bindings::item_meter::ItemMeter;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, limitsOfCall};
-use ditto_chain::{Batcher, ContractsConfig, Gathering, RpcError, StoragePrice};
+use ditto_chain::{Batcher, ContractsConfig, Gathering, RpcError, StoragePrice, routine_calls};
 use ditto_evm::GasProfile;
 use ditto_protocol::userop::lane_key;
 
@@ -66,6 +66,13 @@ impl Weigh for DryRun::Certified {
     }
 }
 
+/// An account and its session key.
+impl Weigh for (Address, Address) {
+    fn bytes(&self) -> usize {
+        0
+    }
+}
+
 /// An answer, and the gas profile of its call if it ran locally.
 type Answered<A> = (A, Option<GasProfile>);
 
@@ -82,6 +89,7 @@ pub struct DryRuns {
     module: Address,
     standings: Coalescer<DryRun::Question, Answered<DryRun::Standing>>,
     early_standings: Coalescer<DryRun::Question, Answered<DryRun::Standing>>,
+    limits: Coalescer<(Address, Address), Limits>,
     executions: Coalescer<CallMeter::Execution, Answered<CallMeter::Tried>>,
     items: Coalescer<CallMeter::Execution, bool>,
     operations: Coalescer<DryRun::Certified, Answered<DryRun::Tried>>,
@@ -102,6 +110,7 @@ impl DryRuns {
         let dry_run_prices = prices.clone();
         let dry_run_code = CodeOverride { address: hook, code: &DryRun::DEPLOYED_BYTECODE };
         let meter_code = CodeOverride { address: entry_point, code: &CallMeter::DEPLOYED_BYTECODE };
+        let limits_rpc = node.rpc().clone();
         let rpc = node.rpc().clone();
         let is_throttled = move || ditto_chain::is_throttled(&rpc);
         let standings = |config| {
@@ -115,6 +124,12 @@ impl DryRuns {
             module,
             standings: standings(BATCH),
             early_standings: standings(EARLY_BATCH),
+            limits: Coalescer::start(chain, BATCH, is_throttled.clone(), move |block, sessions: Vec<_>| {
+                let rpc = limits_rpc.clone();
+                let call = |(account, session_key)| limitsOfCall { account, sessionKey: session_key };
+                let calls = Vec::from_iter(sessions.into_iter().map(call));
+                Box::pin(async move { routine_calls(&rpc, module, &calls, block).await })
+            }),
             executions: Coalescer::start(chain, BATCH, is_throttled.clone(), move |block, executions| {
                 let call = |executions| CallMeter::meterCall { executions };
                 Box::pin(try_all(meter_prices.clone(), meter_code, block, executions, call))
@@ -175,11 +190,11 @@ impl DryRuns {
     /// # Errors
     /// When the endpoint does not answer.
     pub async fn limits(&self, account: Address, session_key: Address, block: B256) -> Result<Limits, RpcError> {
-        let call = limitsOfCall { account, sessionKey: session_key };
-        let asking = self.prices.node.call(self.module, &call, block, None);
-        if self.prices.node.runs_calls() {
-            return asking.await;
+        let node = &self.prices.node;
+        if node.runs_calls() {
+            return node.call(self.module, &limitsOfCall { account, sessionKey: session_key }, block, None).await;
         }
+        let asking = self.limits.ask(block, (account, session_key));
         self.sessions.limits((block, account, session_key), asking).await
     }
 

@@ -101,6 +101,13 @@ fn a_minority_s_false_reports_do_not_slow_a_burst() {
     }
 }
 
+/// Waiting runs collect several events each, and must still share their requests.
+#[test]
+fn a_rate_limit_does_not_stop_a_backlog_of_events() {
+    let rate = steady_rate(120, "40", &format!("{OP_MAINNET} --trigger event --rate 25"));
+    assert!(rate.runs >= 15 * rate.slots, "{rate:?}");
+}
+
 /// Returns the quorums that miss their target on a chain.
 fn too_slow_on(chain: &str) -> Vec<String> {
     let mut missed = Vec::new();
