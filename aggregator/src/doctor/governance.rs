@@ -36,7 +36,8 @@ pub async fn examine(findings: &mut Findings, config: &AggregatorConfig, head: &
             findings.fail(SECTION, "operator set", format!("set {} has no voting power", set.id), fix);
         }
         Ok(set) => {
-            let detail = format!("set {}: {} members, power {}", set.id, set.members.len(), set.total_power);
+            let noun = if set.members.len() == 1 { "member" } else { "members" };
+            let detail = format!("set {}: {} {noun}, power {}", set.id, set.members.len(), set.total_power);
             findings.ok(SECTION, "operator set", detail);
         }
         Err(error @ SetError::Unsettled { .. }) => {

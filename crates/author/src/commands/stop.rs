@@ -59,8 +59,8 @@ pub(crate) async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
         nothing(flags, &format!("workflow {id} is cancelled already"), account)?;
     } else {
         let what = match closing {
-            Closing::Ends if found.cancelled => format!("close the session of workflow {id}, which is cancelled"),
-            Closing::Ends => format!("cancel workflow {id}, and close its session"),
+            Closing::Ends if found.cancelled => format!("close the session of cancelled workflow {id}"),
+            Closing::Ends => format!("close the session and cancel workflow {id}"),
             _ => format!("cancel workflow {id}"),
         };
         let next = if stays_open.is_some() {

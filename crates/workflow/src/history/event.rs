@@ -135,7 +135,8 @@ impl std::fmt::Display for Event {
             Self::Due { pin, code } => write!(f, "due         read at block {pin}, code {code}"),
             Self::Simulated { outcome, detail, wall_ms, reads, memory_bytes } => {
                 let kib = memory_bytes / 1024;
-                write!(f, "simulated   {outcome} after {wall_ms} ms, {reads} reads, {kib} KiB")?;
+                let noun = if *reads == 1 { "read" } else { "reads" };
+                write!(f, "simulated   {outcome} after {wall_ms} ms, {reads} {noun}, {kib} KiB")?;
                 if detail.is_empty() { Ok(()) } else { write!(f, ": {detail}") }
             }
             Self::Refused { why } => write!(f, "refused     {why}"),

@@ -34,7 +34,7 @@ use crate::dry_run::{attempt, log_notes};
 use crate::model::amount::Amount;
 use crate::model::outcome::Attempt;
 use crate::model::state::State;
-use crate::model::units::date;
+use crate::model::units::{date, in_groups};
 use crate::model::{describe, session};
 use crate::status::details::Details;
 use crate::status::losses::{self, Losses, retry_advice};
@@ -262,7 +262,7 @@ fn show_executions(network: &Network, status: &Status<'_>, unknown_result: Optio
 fn show_gas_funds(status: &Status<'_>) {
     let left = status.runs_left.map_or_else(String::new, |left| match left {
         left if left > U256::from(1_000_000) => ": enough for more than a million runs".to_owned(),
-        left => format!(": enough for about {left} runs at the present fee"),
+        left => format!(": enough for about {} runs at the present fee", in_groups(&left.to_string())),
     });
     let deposit = Amount(status.deposit_wei).rounded();
     let balance = Amount(status.balance_wei).rounded();
