@@ -384,15 +384,21 @@ fn list_ledger(source: &Source, json: bool) -> anyhow::Result<()> {
         out.flush()?;
         return Ok(());
     }
+    let width = |least: usize, cell: fn(&TaskRecord) -> String| {
+        tasks.iter().map(|task| cell(task).len()).fold(least, usize::max)
+    };
+    let slot_width = width(8, |task| task.slot.to_string());
+    let occurrence_width = width(14, |task| task.occurrence.to_string());
+    let state_width = width(11, |task| task.state.label().to_owned());
     writeln!(
         out,
-        "{:>8}  {:>14}  {:<16}  {:<18}  {:<11}  detail",
+        "{:>slot_width$}  {:>occurrence_width$}  {:<16}  {:<18}  {:<state_width$}  detail",
         "slot", "occurrence", "batch", "operation", "state"
     )?;
     for task in &tasks {
         writeln!(
             out,
-            "{:>8}  {:>14}  {:<16}  {:<18}  {:<11}  {}",
+            "{:>slot_width$}  {:>occurrence_width$}  {:<16}  {:<18}  {:<state_width$}  {}",
             task.slot,
             task.occurrence.to_string(),
             task.batch.to_string(),
