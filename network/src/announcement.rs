@@ -128,10 +128,10 @@ fn read_settled_text(planner: &mut Planner, center: Contract) -> Result<Option<S
     }
 }
 
-/// The lines of `text` that `other` lacks.
+/// The lines of `text` that `other` lacks, without the marker of extensions.
 fn missing_lines(text: &str, other: &str) -> Vec<String> {
     let missing = text.lines().filter(|line| !other.lines().any(|same| same == *line));
-    missing.map(|line| Untrusted(line).to_string()).collect()
+    missing.map(|line| Untrusted(line.strip_prefix("#: ").unwrap_or(line)).to_string()).collect()
 }
 
 pub fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {

@@ -13,7 +13,6 @@ use args::{Command, Common, Delivery, Fund, Sending};
 use clap::CommandFactory;
 use ditto_config::address::parse_address;
 use ditto_config::presets::Preset;
-use ditto_network::setup::HONEST_PENALTIES;
 use ditto_network::spec_file::{self, Founding};
 use ditto_network::units::date;
 use ditto_network::{
@@ -32,7 +31,6 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
         Command::Found(arguments) => found(&common, arguments).await?,
         Command::Init(arguments) => {
             let path = init(&common, arguments).await?;
-            eprintln!("warning: `dissent_bps` and `rejected_bps` are off, because {HONEST_PENALTIES}");
             common.print(&json!({ "file": path }), &format!("Wrote {path}. Review it, then run `ditto-network plan`."));
         }
         Command::AddTarget { aggregator, bootstrap, preset, read_chain } => {

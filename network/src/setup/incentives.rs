@@ -15,7 +15,7 @@ use crate::planner::Planner;
 use crate::spec::Rates;
 
 /// The risk of the optional penalties.
-pub const HONEST_PENALTIES: &str = "the optional penalties can hit honest operators: a faulty endpoint causes both faults, \
+const HONEST_PENALTIES: &str = "the optional penalties can hit honest operators: a faulty endpoint causes both faults, \
     and the contract also counts approving another rank's version of an operation as dissent";
 
 pub fn rewards(setup: &mut Setup) -> Result<()> {

@@ -15,7 +15,6 @@ use std::path::Path;
 use alloy::primitives::Address;
 use alloy::primitives::aliases::U96;
 
-pub use self::incentives::HONEST_PENALTIES;
 use crate::bindings::{AttestationCenter, OBLS};
 use crate::contracts::Kind;
 use crate::deployment::Deployment;
