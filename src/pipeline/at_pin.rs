@@ -128,10 +128,6 @@ impl Simulator for AtPin<'_> {
     fn is_distant(&self) -> bool {
         !self.context.round_trip.is_zero()
     }
-
-    fn is_throttled(&self) -> bool {
-        ditto_chain::is_throttled(self.node.rpc())
-    }
 }
 
 impl AtPin<'_> {

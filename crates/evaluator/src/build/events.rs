@@ -411,8 +411,8 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let is_divisible = count > 1;
         let work = Work { calls: calls.to_vec(), events, skipped, spent, is_divisible, reads, ..self.empty_work() };
         let may_divide = count > 1 || self.skips_failures();
-        // Trying each call at once saves round trips after a failure, but takes a request that other runs cannot share.
-        let tries_each = may_divide && !self.chain.is_throttled();
+        // Trying each call takes a request that other runs cannot share. It saves round trips once a failure is known.
+        let tries_each = may_divide && count < self.run.owed.logs.len();
         let trying =
             async { if tries_each { self.try_each(session, own).await } else { self.try_tokens(session, own).await } };
         let (built, trials) = futures::join!(self.build(session, work), trying);

@@ -68,11 +68,6 @@ pub trait Simulator {
     fn is_distant(&self) -> bool {
         false
     }
-
-    /// Whether requests are so scarce that a trial is made only once it is known to be needed. It never changes the result.
-    fn is_throttled(&self) -> bool {
-        false
-    }
 }
 
 /// A workflow's script, with the input of one occurrence.

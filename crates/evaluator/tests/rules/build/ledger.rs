@@ -94,7 +94,6 @@ pub struct Ledger {
     pub most_outcomes: usize,
     pub answers_dry_runs: bool,
     pub is_distant: Cell<bool>,
-    pub is_throttled: Cell<bool>,
     /// The operations that were passed to the EntryPoint.
     pub dry_runs: RefCell<Vec<UserOperation>>,
     /// The number of items in each call of `ItemMeter`.
@@ -200,7 +199,6 @@ impl Default for Ledger {
             most_outcomes: usize::MAX,
             answers_dry_runs: true,
             is_distant: Cell::new(false),
-            is_throttled: Cell::new(false),
             dry_runs: RefCell::default(),
         }
     }
@@ -327,10 +325,6 @@ impl Ledger {
 impl Simulator for Ledger {
     fn is_distant(&self) -> bool {
         self.is_distant.get()
-    }
-
-    fn is_throttled(&self) -> bool {
-        self.is_throttled.get()
     }
 
     async fn standing(&self, _: Address, _: Address, _: u32) -> Result<Standing, RpcError> {

@@ -200,9 +200,6 @@ impl Run {
     pub fn try_evaluate(&self) -> Result<Evaluation, RpcError> {
         let item_trials = self.ledger.item_trials.borrow().clone();
         let distant = self.evaluate_at(true);
-        self.ledger.is_throttled.set(true);
-        let throttled = self.evaluate_at(true);
-        self.ledger.is_throttled.set(false);
         self.ledger.item_trials.replace(item_trials);
         let near = self.evaluate_at(false);
         let without_trial_number = |result: &Result<Evaluation, RpcError>| match result {
@@ -210,7 +207,6 @@ impl Run {
             other => format!("{other:?}"),
         };
         assert_eq!(without_trial_number(&distant), without_trial_number(&near));
-        assert_eq!(without_trial_number(&throttled), without_trial_number(&near));
         near
     }
 
