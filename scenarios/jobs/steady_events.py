@@ -19,7 +19,8 @@ from scenarios.proxy import Proxy
 LATENCY_MS = 100
 # As on public chains with such slots.
 VALIDITY_SLOTS = 7
-WORKFLOWS = 120
+# More than a limited operator executes in a slot, so that its latency does not decide the rate.
+WORKFLOWS = 400
 FUNDS = 10**6
 NEEDED = "operator-0"
 SETTLING_SLOTS = 10

@@ -36,7 +36,7 @@ use crate::verification::{Batch, Finding, Location, NO_STATE, Verifier};
 /// `--follow` stays this many blocks behind the head, which is replaced most often.
 const CONFIRMATIONS: u64 = 2;
 /// Batches that are checked at the same time. One takes about 16 round trips.
-const CONCURRENCY: usize = 16;
+const CONCURRENCY: usize = 32;
 /// The pause between two polls.
 const PAUSE: Duration = Duration::from_secs(1);
 
