@@ -411,7 +411,8 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let is_divisible = count > 1;
         let work = Work { calls: calls.to_vec(), events, skipped, spent, is_divisible, reads, ..self.empty_work() };
         let may_divide = count > 1 || self.skips_failures();
-        // Trying each call takes a request that other runs cannot share. It saves round trips once a failure is known.
+        // Trying each call takes a request that other runs cannot share. It saves round trips in the trials with fewer
+        // events, which mostly follow a failure.
         let tries_each = may_divide && count < self.run.owed.logs.len();
         let trying =
             async { if tries_each { self.try_each(session, own).await } else { self.try_tokens(session, own).await } };
@@ -449,7 +450,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if !refusal.depends_on_calls() || (!may_divide && up_to_last_token(own).is_empty()) {
             return Ok(failed(Fault::blocking_run(refusal), None).into());
         }
-        if !tries_each {
+        if !tries_each && trials.outcomes.len() < own.len() {
             trials = self.try_each(session, own).await?;
         }
         let outcomes = &trials.outcomes;

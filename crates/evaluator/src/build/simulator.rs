@@ -48,8 +48,8 @@ pub trait Simulator {
         call: &ItemMeter::tryItemsCall,
     ) -> Result<Vec<ItemMeter::Outcome>, RpcError>;
 
-    /// Whether this call of `ItemMeter` is known to succeed, in a way that is cheaper than [`Self::try_items`]. It never
-    /// changes the result.
+    /// Whether this call of `ItemMeter` is known to succeed, in a way that is cheaper than [`Self::try_items`]. It may
+    /// replace the code of other accounts with due runs, so a token whose `false` depends on its recipient's code can pass.
     async fn is_known_to_work(&self, _account: Address, _item: ItemMeter::executeItemCall) -> bool {
         false
     }

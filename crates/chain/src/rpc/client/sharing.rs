@@ -75,6 +75,7 @@ struct Cache {
     entries: HashMap<Request, Entry>,
     bytes: usize,
     was_emptied: bool,
+    head_reads: u64,
 }
 
 #[derive(Debug)]
@@ -107,7 +108,7 @@ impl Sharing {
     pub(super) async fn ask_all(&self, rpc: &Rpc, requests: Vec<Request>) -> Vec<Answer> {
         if !requests.iter().all(is_shared) {
             if requests.iter().any(|request| request.validity == Validity::Head) {
-                self.cache.lock().entries.retain(|request, _| request.validity == Validity::Always);
+                self.cache.lock().forget_head();
             }
             return rpc.send_all(&requests).await;
         }
@@ -203,13 +204,14 @@ impl Sharing {
     async fn answer_batch(&self, rpc: &Rpc, kind: Kind, batch: Vec<Asked>) {
         let (requests, mut senders): (Vec<_>, Vec<_>) =
             batch.into_iter().map(|asked| (asked.request, asked.sender)).unzip();
+        let head_reads = self.cache.lock().head_reads;
         let answers = tokio::select! {
             biased;
             _ = join_all(senders.iter_mut().map(|sender| sender.cancellation())) => return,
             answers = self.send(rpc, kind, &requests) => answers,
         };
         for ((request, sender), answer) in requests.iter().zip(senders).zip(answers) {
-            self.cache.lock().settle(request, &answer);
+            self.cache.lock().settle(request, &answer, head_reads);
             // Its callers may have given up.
             drop(sender.send(answer));
         }
@@ -217,9 +219,17 @@ impl Sharing {
 }
 
 impl Cache {
+    fn forget_head(&mut self) {
+        self.entries.retain(|request, _| request.validity == Validity::Always);
+        self.head_reads += 1;
+    }
+
     /// Keeps a result or a revert. Anything else, and a transaction that is in no block yet, is asked again the next time.
-    fn settle(&mut self, request: &Request, answer: &Answer) {
-        // The entry is gone if the head was read meanwhile.
+    /// `head_reads` is the count from when the request was sent.
+    fn settle(&mut self, request: &Request, answer: &Answer, head_reads: u64) {
+        if request.validity != Validity::Always && head_reads != self.head_reads {
+            return;
+        }
         let Some(entry) = self.entries.get_mut(request) else { return };
         let kept_bytes = match answer {
             Ok(result) if result.get() == "null" || result.get().contains(r#""blockHash":null"#) => None,
@@ -230,7 +240,7 @@ impl Cache {
         *entry = if kept_bytes.is_some() { Entry::Answered(answer.clone()) } else { Entry::Failed };
         self.bytes += request.params.len() + kept_bytes.unwrap_or_default();
         if self.bytes > MAX_BYTES {
-            *self = Self { was_emptied: true, ..Self::default() };
+            *self = Self { was_emptied: true, head_reads: self.head_reads, ..Self::default() };
         }
     }
 }

@@ -107,6 +107,13 @@ fn an_event_s_calls_after_its_last_token_call_are_tried_alone_only_if_the_operat
 }
 
 #[test]
+fn calls_that_end_with_a_token_call_are_tried_alone_only_once() {
+    let run = Run::of_events(vec![vec![reverting(VAULT), pay(person(0), 1)]]);
+    assert!(!run.is_built());
+    assert_eq!(*run.ledger.item_trials.borrow(), [2]);
+}
+
+#[test]
 fn only_transfer_transfer_from_and_approve_may_return_false() {
     let approve = Call { data: vec![0x09, 0x5e, 0xa7, 0xb3], ..work(1) };
     let calls = [pay(TREASURY, 1), charge(TREASURY, ACCOUNT, 1), approve, work(1), send(1)];

@@ -95,6 +95,20 @@ async fn a_receipt_is_kept_until_the_head_is_read_again() {
     assert_eq!(node.batch_sizes(), [1; 3]);
 }
 
+#[test]
+fn a_receipt_from_before_the_last_head_is_not_kept() {
+    let request = Request::receipt(B256::ZERO);
+    let mut cache = Cache::default();
+    let head_reads = cache.head_reads;
+    cache.forget_head();
+    cache.entries.insert(request.clone(), Entry::Failed);
+    let answer = Err(RpcError::Reverted(Bytes::new()));
+    cache.settle(&request, &answer, head_reads);
+    assert!(matches!(cache.entries[&request], Entry::Failed));
+    cache.settle(&request, &answer, cache.head_reads);
+    assert!(matches!(cache.entries[&request], Entry::Answered(_)));
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_read_survives_the_caller_that_began_it() {
     let (rpc, node) = client();
