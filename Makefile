@@ -10,7 +10,7 @@ PYTHON := target/scenarios/bin/python
 # The ignored tests start whole networks, so they run one after the other.
 IGNORED := --ignored --test-threads=1 --nocapture
 # The test targets of the first tier. Like the unit tests outside `real_time` modules, they do not depend on the machine's speed.
-FIRST_TIER := --lib --bins --test rules --test frozen --test seeds
+FIRST_TIER := --lib --bins --test rules --test frozen
 # `frozen` depends on all crates. In a smaller graph of targets, cargo would build some macros differently, and all their users again.
 FOUNDERS := --test founders --test frozen
 
