@@ -2,7 +2,7 @@
 
 import json
 import tomllib
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -15,7 +15,6 @@ from scenarios.proxy import Proxy
 
 # scripts/pack.sh leaves the package's content here.
 PACKAGE = ROOT / "target/npm/sdk"
-NPM_ACTIONS = ("listWorkflows", "preparePublish", "preparePause", "prepareCancel", "prepareRevoke", "prepareClose")
 REAL_RUNS = 6
 TELEMETRY_ROUTES = ("/status", "/metrics", "/health/live", "/health/ready")
 
@@ -67,10 +66,21 @@ def npm_actions(author: Author, workflow: int) -> None:
     bench = author.bench
     network = json.loads(bench.run("ditto-operator", "workflow", "network", "--network", bench.file))
     manifest = tomllib.loads((author.payment("from-dapp") / "workflow.toml").read_text())
-    parameters = {"network": network, "account": author.account, "id": workflow, "manifest": manifest}
-    script = (Path(__file__).with_name("action.mjs"), PACKAGE, bench.proxy.url, author.owner, json.dumps(parameters))
-    for action in NPM_ACTIONS:
-        bench.command(f"npm {action}", node_program(), *script, action)
+    account = {"account": author.account}
+    actions: dict[str, Mapping[str, object]] = {
+        "listWorkflows": account,
+        "preparePublish": {"manifest": manifest},
+        "preparePause": {"id": workflow},
+        "prepareCancel": {"id": workflow},
+        "prepareDeposit": {**account, "amount": "1 gwei"},
+        "prepareWithdraw": {**account, "to": author.owner, "amount": "1 gwei"},
+        "prepareSend": {**account, "to": author.owner, "token": bench.token.address, "amount": "all"},
+        "prepareRevoke": account,
+        "prepareClose": account,
+    }
+    script = (Path(__file__).with_name("action.mjs"), PACKAGE, bench.proxy.url, author.owner)
+    for action, parameters in actions.items():
+        bench.command(f"npm {action}", node_program(), *script, json.dumps({"network": network, **parameters}), action)
 
 
 def edits(bench: Bench, count: int) -> None:
