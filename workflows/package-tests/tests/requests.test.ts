@@ -42,7 +42,7 @@ const hasRun = () =>
     .toBe(5n);
 
 /** Answers all waiting requests together, whenever no more arrive, and counts how often. */
-async function roundTrips(act: (client) => Promise<unknown>) {
+async function roundTrips(act: (client) => Promise<unknown>, node = client) {
   const QUIET_MS = 100;
   const waiting: { answer: Promise<unknown>; resolve(answer: unknown): void }[] = [];
   let rounds = 0;
@@ -56,7 +56,7 @@ async function roundTrips(act: (client) => Promise<unknown>) {
     through(
       (request) =>
         new Promise((resolve) => {
-          const answer = client.request(request);
+          const answer = node.request(request);
           answer.catch(() => undefined);
           waiting.push({ answer, resolve });
           clearTimeout(timer);
@@ -93,6 +93,17 @@ test.each(
   expect(await roundTrips((client) => plan(actions, client, network))).toBeLessThanOrEqual(
     await roundTrips((client) => plan(released, client, forThirdRelease(network))),
   );
+});
+
+test("a list of 6 or 60 workflows takes at most 20 round trips", { timeout: 400_000 }, async ({ onTestFinished }) => {
+  const chain = await copyChain();
+  onTestFinished(chain.stop);
+  const user = await (await connect(chain.file)).user("listed");
+  const list = (endpoint) => actions.listWorkflows(endpoint, { network, account: user.account });
+  for (let count = 1; count <= 60; count++) {
+    await actions.publishWorkflow(user.client, paying(0x100 + count, { account: user.account }));
+    if (count === 6 || count === 60) expect(await roundTrips(list, user.client)).toBeLessThanOrEqual(20);
+  }
 });
 
 test("a plan dates the first run after an inherited interval", async () => {
