@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::{Head, Rpc, SetError, SetReader};
+use ditto_host::counted;
 use ditto_service::doctor::Findings;
 
 use crate::config::AggregatorConfig;
@@ -36,8 +37,8 @@ pub async fn examine(findings: &mut Findings, config: &AggregatorConfig, head: &
             findings.fail(SECTION, "operator set", format!("set {} has no voting power", set.id), fix);
         }
         Ok(set) => {
-            let noun = if set.members.len() == 1 { "member" } else { "members" };
-            let detail = format!("set {}: {} {noun}, power {}", set.id, set.members.len(), set.total_power);
+            let members = counted(set.members.len(), "member");
+            let detail = format!("set {}: {members}, power {}", set.id, set.total_power);
             findings.ok(SECTION, "operator set", detail);
         }
         Err(error @ SetError::Unsettled { .. }) => {

@@ -19,6 +19,7 @@ mod limited;
 mod native;
 #[cfg(not(target_family = "wasm"))]
 pub mod panics;
+mod plural;
 pub mod terminal;
 pub mod text;
 mod untrusted;
@@ -34,6 +35,7 @@ pub use journald::with_priority;
 pub use limited::{MAX_FILE_BYTES, read_limited, read_limited_from};
 #[cfg(not(target_family = "wasm"))]
 use native as target;
+pub use plural::counted;
 pub use target::*;
 pub use untrusted::Untrusted;
 #[cfg(target_family = "wasm")]

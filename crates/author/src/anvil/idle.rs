@@ -1,13 +1,14 @@
 //! Says why a test has run nothing.
 
 use ditto_evaluator::{Code, Diagnostic, Join, NotDue, Stop};
+use ditto_host::counted;
 use ditto_protocol::clock::Slot;
 
 use crate::chain::history::Chains;
 use crate::chain::nodes::{self, At};
 use crate::dry_run::first_attempt::Version;
 use crate::lint;
-use crate::model::units::{counted, date};
+use crate::model::units::date;
 
 /// Says that a slot lies outside the workflow's validity.
 pub(super) fn not_valid(chains: &Chains<'_>) -> Diagnostic {

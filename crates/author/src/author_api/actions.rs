@@ -11,6 +11,7 @@ use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::Intent;
 use ditto_evaluator::Code;
+use ditto_host::counted;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Call;
 use ditto_tx::Fees;
@@ -26,7 +27,6 @@ use crate::chain::residence::Residence;
 use crate::chain::wallet::{Maker, Wallet, getThresholdCall};
 use crate::model::amount::Amount;
 use crate::model::session::Opening;
-use crate::model::units::counted;
 use crate::send::direct::{self, call_from};
 use crate::send::exit::Exit;
 use crate::send::operation;
@@ -97,6 +97,9 @@ pub(crate) enum Step {
         /// The transactions that follow it.
         #[serde(skip_serializing_if = "Vec::is_empty")]
         further: Vec<Value>,
+        /// Only for a Safe that requires several signers.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        approvals: Option<Approvals>,
     },
     Preview {
         effects: Vec<String>,
@@ -114,6 +117,13 @@ pub(crate) enum Step {
     Refused {
         reason: String,
     },
+}
+
+/// How many other signers of a Safe have approved a transaction, and how many it requires in all.
+#[derive(Serialize)]
+pub(crate) struct Approvals {
+    given: usize,
+    required: usize,
 }
 
 /// The wallet's next step.
@@ -414,15 +424,23 @@ async fn through_safe(
         missing if has_approved => return Ok(Some(Step::Approved { missing })),
         _ => approveHashCall { hash }.abi_encode(),
     };
-    Ok(Some(send(network, from, safe, call.into(), None)))
+    Ok(Some(Step::Send {
+        transaction: wallet_transaction(network, from, safe, call.into(), None),
+        further: Vec::new(),
+        approvals: (threshold > 1).then(|| Approvals { given: signatures.len() - 1, required: threshold }),
+    }))
 }
 
 fn send(network: &Network, from: Address, to: Address, data: Bytes, gas: Option<u64>) -> Step {
+    Step::Send { transaction: wallet_transaction(network, from, to, data, gas), further: Vec::new(), approvals: None }
+}
+
+fn wallet_transaction(network: &Network, from: Address, to: Address, data: Bytes, gas: Option<u64>) -> Value {
     let mut transaction = json!({ "chainId": U64::from(network.rpc.chain()), "from": from, "to": to, "data": data });
     if let Some(gas) = gas {
         transaction["gas"] = json!(U64::from(gas));
     }
-    Step::Send { transaction, further: Vec::new() }
+    transaction
 }
 
 fn send_all(network: &Network, from: Address, intents: impl IntoIterator<Item = Intent>) -> Step {
@@ -431,7 +449,7 @@ fn send_all(network: &Network, from: Address, intents: impl IntoIterator<Item = 
         json!({ "chainId": chain, "from": from, "to": to, "value": value, "data": data })
     });
     match transactions.next() {
-        Some(transaction) => Step::Send { transaction, further: transactions.collect() },
+        Some(transaction) => Step::Send { transaction, further: transactions.collect(), approvals: None },
         None => Step::Done,
     }
 }

@@ -2,12 +2,13 @@
 //! only on request.
 
 use ditto_evaluator::{Code, Diagnostic, Severity};
+use ditto_host::counted;
 use maud::{Html, html};
 
 use crate::author_api::html::Text;
 use crate::author_api::layout::{capitalised, prose};
 use crate::model::state::State;
-use crate::model::units::{counted, date};
+use crate::model::units::date;
 use crate::status::Finding;
 use crate::status::losses::{Loss, Lost};
 

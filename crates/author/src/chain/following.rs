@@ -5,6 +5,7 @@ use anyhow::{Context, bail};
 use ditto_chain::bindings::curators::Curators::Version;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::{ContractsConfig, Rpc, RpcError};
+use ditto_host::counted;
 use ditto_workflow::curated::{Follow, InForce};
 use ditto_workflow::policy;
 use serde::Serialize;
@@ -16,7 +17,7 @@ use crate::model::bundle::libraries;
 use crate::model::manifest::FollowedPolicy;
 use crate::model::outcome::Attempt;
 use crate::model::project::Project;
-use crate::model::units::{counted, date, in_largest_unit};
+use crate::model::units::{date, in_largest_unit};
 use crate::system::PROGRAM;
 
 /// Seconds of a day.

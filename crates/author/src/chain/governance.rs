@@ -5,13 +5,14 @@ use ditto_announcement::{
     Announcement, ContractsError, Noticed, check_contracts, foreign_power_source, noticed, noticed_on_l1,
 };
 use ditto_chain::Rpc;
+use ditto_host::counted;
 use ditto_workflow::governance::{Pending, PendingSet};
 use serde::{Deserialize, Serialize};
 
 use crate::chain::network::Network;
 use crate::chain::support::Unsupported;
 use crate::model::trouble::{Kind, Message};
-use crate::model::units::{counted, date};
+use crate::model::units::date;
 use crate::system::PROGRAM;
 
 /// What the last check saw, so that each change is reported once.

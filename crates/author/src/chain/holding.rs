@@ -7,6 +7,7 @@ use alloy::primitives::Bytes;
 use alloy::rpc::types::Log;
 use ditto_chain::{LogFilter, Request, Rpc, RpcError};
 use ditto_evaluator::{Code, Diagnostic};
+use ditto_host::counted;
 use ditto_sandbox_api::event::{Event, first_events};
 use ditto_workflow::registry::triggers::{Condition, EventFilter, Trigger};
 use serde::Serialize;
@@ -17,7 +18,7 @@ use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
 use crate::model::publication::Validity;
 use crate::model::tokens::Unit;
-use crate::model::units::{counted, grouped};
+use crate::model::units::grouped;
 use crate::model::{describe, due, publication};
 
 const NO_RESULT: &str = "the call returns no value: is there a contract at this address?";

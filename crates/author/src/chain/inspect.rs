@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, U256};
 use ditto_evaluator::{Past as EvaluatedPast, last_chance, suspending_reverts};
+use ditto_host::counted;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_workflow::registry::due_slots::Done;
@@ -26,7 +27,6 @@ use crate::chain::{cost, moved, prefetch, recent, spent, wallet};
 use crate::model::decoder::Decoder;
 use crate::model::due;
 use crate::model::state::State;
-use crate::model::units::counted;
 
 /// The number of consecutive reverted operations after which a workflow is suspended.
 const MAX_REVERTS: usize = ditto_workflow::registry::REVERTS;

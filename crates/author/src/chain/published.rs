@@ -6,6 +6,7 @@ use ditto_chain::RpcError;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_evaluator::{Diagnostic, Join};
+use ditto_host::counted;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::curated::Follow;
@@ -27,7 +28,6 @@ use crate::model::due_dates::DueDates;
 use crate::model::manifest::{Demand, FollowedPolicy};
 use crate::model::session::Opening;
 use crate::model::state::State;
-use crate::model::units::counted;
 
 /// A workflow in the registry, with its session and funds.
 #[derive(Clone, Debug)]

@@ -1,11 +1,12 @@
 //! What a workflow's reverted operations mean for its next attempt: a pause, or a budget that they have spent.
 
 use ditto_evaluator::{Code, Diagnostic, Join, pause_ends};
+use ditto_host::counted;
 use ditto_protocol::clock::Slot;
 
 use crate::chain::network::Network;
 use crate::model::due::DAY;
-use crate::model::units::{counted, date};
+use crate::model::units::date;
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Reverts {

@@ -4,13 +4,14 @@ use std::path::PathBuf;
 
 use anyhow::Context;
 use clap::Args;
+use ditto_host::counted;
 use ditto_host::terminal::{DIM, GOOD};
 use serde_json::json;
 
 use crate::dry_run::compile::build;
 use crate::model::manifest::Form;
 use crate::model::project::Project;
-use crate::model::units::{bytes, counted};
+use crate::model::units::bytes;
 use crate::system::{self, println};
 
 #[derive(Args)]

@@ -6,8 +6,8 @@ use std::path::PathBuf;
 
 use clap::Args;
 use ditto_evaluator::Code;
-use ditto_host::Untrusted;
 use ditto_host::terminal::{BAD, DIM, GOOD, WARNING, hanging};
+use ditto_host::{Untrusted, counted};
 use ditto_sandbox_api::job::{Input, Job};
 use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::Outcome;
@@ -25,7 +25,7 @@ use crate::model::decoder::Decoder;
 use crate::model::limits::daily;
 use crate::model::manifest::{Demand, FollowedPolicy, Refuser};
 use crate::model::project::{Declared, MAX_UPLOAD, Project};
-use crate::model::units::{bytes, counted};
+use crate::model::units::bytes;
 use crate::model::{describe, due, limits, publication, schedule};
 use crate::system::{compile_module, now_ms, println};
 

@@ -7,6 +7,7 @@ use alloy::sol_types::SolError;
 use anyhow::{Context, ensure};
 use ditto_chain::bindings::registry::WorkflowRegistry::DeploymentFailed;
 use ditto_chain::{LATEST, Rpc, RpcError};
+use ditto_host::counted;
 use ditto_sandbox_api::Call;
 use ditto_tx::safe::Batch;
 use ditto_tx::sender::Intent;
@@ -14,7 +15,6 @@ use serde_json::{Value, json};
 
 use crate::chain::rehearsal::{self, SentCall};
 use crate::model::decoder::Decoder;
-use crate::model::units::counted;
 use crate::send::options::SigningFlags;
 use crate::send::{gas, gas_limit};
 use crate::system::{self, println};

@@ -17,7 +17,7 @@ use std::path::Path;
 use alloy::primitives::{Address, B256, U256};
 use anyhow::{Context, bail, ensure};
 use ditto_chain::LATEST;
-use ditto_host::Untrusted;
+use ditto_host::{Untrusted, counted};
 use futures::{StreamExt, TryStreamExt, stream};
 
 use crate::chain::block;
@@ -28,7 +28,7 @@ use crate::chain::owners::optional;
 use crate::model::decoder::Decoder;
 use crate::model::erc20::decimalsCall;
 use crate::model::tokens::decimal;
-use crate::model::units::{counted, timestamp};
+use crate::model::units::timestamp;
 use crate::status::losses::{Loss, Losses, Lost, RunSummary};
 use crate::system;
 

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use alloy::primitives::{Address, Bytes, U256};
 use anyhow::{Context, ensure};
 use clap::Args;
+use ditto_host::counted;
 use ditto_host::terminal::{GOOD, WARNING};
 use ditto_sandbox::{Input, Job, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Report, Sandbox, SandboxConfig};
 use parking_lot::Mutex;
@@ -18,7 +19,6 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::model::project::source_of;
-use crate::model::units::counted;
 use crate::system::println;
 
 /// Longest record: more than a run's code and all of its answers.

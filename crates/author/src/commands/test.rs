@@ -1,13 +1,13 @@
 //! `workflow test`: executes what is due on the developer's anvil.
 
 use ditto_evaluator::Severity;
-use ditto_host::Untrusted;
 use ditto_host::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_host::{Untrusted, counted};
 
 use crate::anvil::execution::{self, Outcome, Report, TestOptions};
 use crate::chain::run_report;
 use crate::dry_run::log_notes;
-use crate::model::units::{counted, date};
+use crate::model::units::date;
 use crate::system::println;
 
 /// The width of a line's label.

@@ -3,6 +3,7 @@
 use std::ops::Range;
 use std::time::Duration;
 
+use ditto_host::counted;
 use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_sandbox_api::{LOG_RANGE_BLOCKS, ReadAnswer};
@@ -13,7 +14,7 @@ use crate::lint::location;
 use crate::model::bundle::libraries;
 use crate::model::foreign_packages;
 use crate::model::recorder::RecordedRead;
-use crate::model::units::{bytes, counted, grouped, millis};
+use crate::model::units::{bytes, grouped, millis};
 use crate::system::compile_module;
 
 /// Advice for a library that uses a global which a run does not have.

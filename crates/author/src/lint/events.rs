@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use ditto_chain::Rpc;
+use ditto_host::counted;
 
 use crate::chain::block::Block;
 use crate::chain::holding;
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
 use crate::model::publication;
-use crate::model::units::counted;
 
 /// Finds signatures that mark other parameters as `indexed` than the contract does. The topic is the same, so the
 /// trigger may fire, but no event can be decoded.

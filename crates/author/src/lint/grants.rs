@@ -2,6 +2,7 @@
 
 use alloy::primitives::U256;
 use ditto_evaluator::Code;
+use ditto_host::counted;
 use ditto_protocol::clock::SlotSchedule;
 use ditto_workflow::registry::options::{MAX_LATE_HOURS, Options};
 use ditto_workflow::registry::triggers::{KIND_CRON, KIND_LIMIT};
@@ -11,7 +12,7 @@ use crate::model::due::DAY;
 use crate::model::grant::Grant;
 use crate::model::manifest::Manifest;
 use crate::model::publication::Validity;
-use crate::model::units::{counted, date};
+use crate::model::units::date;
 use crate::model::{due, funding, project, publication, sentence};
 
 const HOUR: u64 = 3_600;

@@ -2,7 +2,7 @@
 
 use alloy::primitives::{I256, U256};
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_host::Untrusted;
+use ditto_host::{Untrusted, counted};
 use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{Comparison, Condition, PublishedTrigger, Reading, Trigger};
 use serde_json::Value;
@@ -12,7 +12,7 @@ use crate::model::manifest::{Manifest, TriggerTable};
 use crate::model::publication;
 use crate::model::publication::Validity;
 use crate::model::tokens::{Unit, counts_token};
-use crate::model::units::{counted, date};
+use crate::model::units::date;
 
 const EVERY_SLOT: &str = "in every slot";
 

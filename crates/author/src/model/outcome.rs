@@ -1,9 +1,8 @@
 //! The result of a published workflow's dry run.
 
+use ditto_host::counted;
 use ditto_sandbox_api::outcome::Outcome;
 use serde::Serialize;
-
-use crate::model::units::counted;
 
 /// Serialises an outcome as its name, such as `calls` or `nothing_to_do`.
 pub(crate) fn name<S: serde::Serializer>(outcome: &Outcome, serializer: S) -> Result<S::Ok, S::Error> {

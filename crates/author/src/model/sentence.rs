@@ -6,6 +6,7 @@ use alloy::dyn_abi::DynSolValue;
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
 use chrono::{DateTime, Utc};
+use ditto_host::counted;
 use ditto_sandbox_api::Call;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::{Comparison, Condition, KIND_CRON, Trigger};
@@ -16,7 +17,7 @@ use crate::model::describe;
 use crate::model::erc20::{balanceOfCall, transferCall, transferFromCall};
 use crate::model::grant::Grant;
 use crate::model::tokens::Units;
-use crate::model::units::{counted, in_groups, in_largest_unit};
+use crate::model::units::{in_groups, in_largest_unit};
 
 const DAY: i64 = 86_400;
 const WEEKDAYS: [&str; 7] = ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"];

@@ -63,12 +63,6 @@ pub(crate) fn item_key(key: &str) -> String {
     }
 }
 
-/// A number with its noun, such as `1 read` or `2 reads`.
-#[must_use]
-pub(crate) fn counted(number: usize, thing: &str) -> String {
-    format!("{number} {thing}{}", if number == 1 { "" } else { "s" })
-}
-
 /// Serializes a number as text, in decimal digits, because JSON readers lose digits of large numbers.
 ///
 /// # Errors
@@ -118,6 +112,5 @@ mod tests {
         assert_eq!(millis(Duration::from_millis(1_234)), "1,234 ms");
         assert_eq!([0, 999, 1_000, 1_234_567].map(grouped), ["0", "999", "1,000", "1,234,567"]);
         assert_eq!(date(1_700_000_000), "2023-11-14 22:13:20 UTC");
-        assert_eq!((counted(1, "read"), counted(2, "read")), ("1 read".into(), "2 reads".into()));
     }
 }

@@ -1,10 +1,10 @@
 //! How many runs a planned workflow's `count` leaves, since the executions of its earlier versions count too.
 
 use ditto_evaluator::{Code, Diagnostic, Join};
+use ditto_host::counted;
 
 use crate::chain::inspect::WorkflowStatus;
 use crate::model::manifest::Manifest;
-use crate::model::units::counted;
 use crate::send::plan::Count;
 
 impl Count {

@@ -2,6 +2,7 @@
 //! the runs.
 
 use alloy::primitives::{Address, U256};
+use ditto_host::counted;
 use serde_json::{Value, json};
 
 use crate::chain::block::Block;
@@ -15,7 +16,7 @@ use crate::model::grant::MANAGER;
 use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::{AllowTable, Manifest};
 use crate::model::tokens::Units;
-use crate::model::units::{counted, date, grouped};
+use crate::model::units::{date, grouped};
 use crate::model::{due, limits, sentence};
 use crate::send::onchain::OnChain;
 use crate::send::preview::Preview;

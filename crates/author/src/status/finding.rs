@@ -1,12 +1,13 @@
 //! What a report can say about a workflow. A finding's sentence, code and JSON follow from its fields.
 
 use ditto_evaluator::{Code, Diagnostic, Join};
+use ditto_host::counted;
 use ditto_protocol::task::WorkflowId;
 use serde::{Serialize, Serializer};
 
 use super::failed_read::FailedRead;
 use crate::chain::published::times;
-use crate::model::units::{counted, date};
+use crate::model::units::date;
 use crate::status::losses::Loss;
 use crate::status::overdue::Overdue;
 

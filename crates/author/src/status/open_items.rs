@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use anyhow::Context;
 use ditto_evaluator::{Item, Owed, Progress, Unknown, walk_run};
-use ditto_host::Untrusted;
 use ditto_host::terminal::with_causes;
+use ditto_host::{Untrusted, counted};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox_api::Event;
@@ -26,7 +26,7 @@ use crate::chain::read_error::brief_cause;
 use crate::chain::versions;
 use crate::dry_run::attempt;
 use crate::dry_run::script_run::{RunScript, ScriptResult, ScriptRun, Scripts};
-use crate::model::units::{counted, date};
+use crate::model::units::date;
 use crate::system;
 
 /// Most keys in a message.

@@ -17,6 +17,7 @@ use ditto_executor::node::Node;
 use ditto_executor::packing::{MOST_GAS, Success, smallest};
 use ditto_executor::situation::Situation;
 use ditto_executor::{Decision, decide, prices, unprofitable_terms};
+use ditto_host::counted;
 use ditto_protocol::FeeCap;
 use ditto_tx::Fees;
 
@@ -24,7 +25,7 @@ use crate::chain::headroom;
 use crate::chain::read_error::public_cause;
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
-use crate::model::units::{counted, date, grouped};
+use crate::model::units::{date, grouped};
 use crate::vaults::last_run::Simulation;
 use crate::vaults::{State, VaultRegistry, VaultWorkflow};
 

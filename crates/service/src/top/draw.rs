@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::time::Instant;
 
 use anstyle::Style;
-use ditto_host::Untrusted;
 use ditto_host::terminal::{BAD, BOLD, DIM, GOOD, WARNING};
+use ditto_host::{Untrusted, counted};
 use ditto_telemetry::STARTING;
 use ditto_telemetry::status::{
     ChainStatus, CheckStatus, Done, ExecutorStatus, IncomeStatus, StageStatus, StakeStatus, Status, WorkflowsStatus,
@@ -129,8 +129,8 @@ fn node_state(status: &Status) -> Vec<String> {
     let has_peers = status.slot_seconds > 0;
     let mut lines = if has_peers { vec![slot] } else { Vec::new() };
     if let Some(set) = &status.operator_set {
-        let noun = if set.members == 1 { "member" } else { "members" };
-        let mut line = format!("operator set {}: {} {noun}, power {}", set.id, set.members, Untrusted(&set.power));
+        let members = counted(set.members, "member");
+        let mut line = format!("operator set {}: {members}, power {}", set.id, Untrusted(&set.power));
         if let Some(own) = &set.own_power {
             let share = own.parse::<f64>().unwrap_or(0.0) / set.power.parse::<f64>().unwrap_or(0.0).max(1.0) * 100.0;
             let style = if own == "0" { BAD } else { Style::new() };

@@ -1,6 +1,7 @@
 //! The events in an occurrence's history.
 
 use alloy::primitives::{Address, B256};
+use ditto_host::counted;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::BatchId;
 use ditto_protocol::task::Occurrence;
@@ -135,8 +136,8 @@ impl std::fmt::Display for Event {
             Self::Due { pin, code } => write!(f, "due         read at block {pin}, code {code}"),
             Self::Simulated { outcome, detail, wall_ms, reads, memory_bytes } => {
                 let kib = memory_bytes / 1024;
-                let noun = if *reads == 1 { "read" } else { "reads" };
-                write!(f, "simulated   {outcome} after {wall_ms} ms, {reads} {noun}, {kib} KiB")?;
+                let reads = counted(*reads, "read");
+                write!(f, "simulated   {outcome} after {wall_ms} ms, {reads}, {kib} KiB")?;
                 if detail.is_empty() { Ok(()) } else { write!(f, ": {detail}") }
             }
             Self::Refused { why } => write!(f, "refused     {why}"),

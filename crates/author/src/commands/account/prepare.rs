@@ -4,6 +4,7 @@
 use alloy::primitives::{Address, B256};
 use anyhow::{Context, bail, ensure};
 use clap::Args;
+use ditto_host::counted;
 use ditto_host::terminal::{BOLD, GOOD};
 use ditto_sandbox_api::Call;
 use ditto_tx::sender::Intent;
@@ -16,7 +17,6 @@ use crate::commands::addresses::recipient;
 use crate::commands::export::{Origin, Written};
 use crate::commands::lines::{print_dry_run, print_steps, print_warnings};
 use crate::commands::sending::{self, OwnerCalls, OwnerFlags};
-use crate::model::units::counted;
 use crate::send::modules::{installation, is_installed};
 use crate::send::safe;
 use crate::send::sessions::Move;

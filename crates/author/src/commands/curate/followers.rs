@@ -1,8 +1,8 @@
 //! The part of `curate` that shows what an update means for each follower.
 
+use ditto_host::counted;
 use ditto_host::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 
-use crate::model::units::counted;
 use crate::status::followers::{Follower, Outcome, Survey};
 use crate::system::println;
 

@@ -1,6 +1,7 @@
 //! The output of `curate`, as text and as JSON.
 
 use alloy::primitives::{Address, B256};
+use ditto_host::counted;
 use ditto_host::terminal::{BOLD, DIM, GOOD, hanging};
 use ditto_tx::sender::Intent;
 use serde_json::{Value, json};
@@ -9,7 +10,6 @@ use super::plan::{NOTICE, Plan};
 use super::{CurateOptions, followers};
 use crate::commands::export::Written;
 use crate::commands::lines::{print_dry_run, print_sent, print_steps, print_warnings};
-use crate::model::units::counted;
 use crate::system::println;
 
 /// What a reader must see before the prompt, or even if a later step fails.

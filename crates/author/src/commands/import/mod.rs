@@ -18,6 +18,7 @@ use alloy::primitives::{Address, B256};
 use anyhow::{Context, bail};
 use clap::{Args, Subcommand};
 use ditto_config::address::parse_address;
+use ditto_host::counted;
 use ditto_host::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use serde::Serialize;
 use serde_json::Value;
@@ -28,7 +29,7 @@ use crate::commands::scaffold::{self, Network};
 use crate::model::decoder::Decoder;
 use crate::model::document::{self, Import, ImportError, ImportedJob, MAX_DOCUMENT, Options};
 use crate::model::project::{MANIFEST, Project};
-use crate::model::units::{bytes, counted};
+use crate::model::units::bytes;
 use crate::model::{describe, publication};
 use crate::system::{self, PROGRAM, println};
 

@@ -6,6 +6,7 @@ use alloy::primitives::Address;
 use anyhow::Context;
 use clap::Args;
 use ditto_config::address::parse_address;
+use ditto_host::counted;
 use ditto_host::terminal::hanging;
 use serde_json::json;
 
@@ -18,7 +19,6 @@ use crate::lint::payments::Token;
 use crate::model::payments::columns::Choices;
 use crate::model::payments::list::List;
 use crate::model::tokens::decimal;
-use crate::model::units::counted;
 use crate::system;
 
 const TABLE: &str = include_str!("../template/payroll.toml");

@@ -2,12 +2,13 @@
 
 use alloy::primitives::U256;
 use ditto_evaluator::Code;
+use ditto_host::counted;
 use ditto_host::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 
 use crate::chain::published::times;
 use crate::model::amount::{Amount, ether};
 use crate::model::sentence;
-use crate::model::units::{counted, date, grouped, in_largest_unit};
+use crate::model::units::{date, grouped, in_largest_unit};
 use crate::system::println;
 use crate::vaults::next::Next;
 use crate::vaults::payments::{Projection, Tokens, Unpaid};

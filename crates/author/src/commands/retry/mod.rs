@@ -11,8 +11,8 @@ use anyhow::{Context, ensure};
 use chrono::{DateTime, Utc};
 use clap::Args;
 use ditto_evaluator::Key;
-use ditto_host::Untrusted;
 use ditto_host::terminal::{DIM, WARNING};
+use ditto_host::{Untrusted, counted};
 use ditto_protocol::task::WorkflowId;
 use serde_json::json;
 
@@ -28,7 +28,7 @@ use crate::commands::sending::{OwnerCalls, OwnerFlags, nothing, send};
 use crate::dry_run::attempt;
 use crate::model::decoder::Decoder;
 use crate::model::tokens::Units;
-use crate::model::units::{counted, timestamp};
+use crate::model::units::timestamp;
 use crate::status::open_items::{self, Missed, Unnamed};
 use crate::system::{eprintln, println};
 

@@ -2,6 +2,7 @@
 
 use alloy::primitives::U256;
 use ditto_evaluator::Code;
+use ditto_host::counted;
 use ditto_host::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_sandbox_api::outcome::Outcome;
 use serde_json::Value;
@@ -14,7 +15,7 @@ use crate::model::amount::Amount;
 use crate::model::decoder::bytes as hex;
 use crate::model::project::{MAX_CODE, Project};
 use crate::model::tokens::is_ether;
-use crate::model::units::{bytes, counted, date, grouped};
+use crate::model::units::{bytes, date, grouped};
 use crate::system::{IS_NATIVE, println};
 
 /// Columns before the text of an entry: two spaces, the entry's name, one space.

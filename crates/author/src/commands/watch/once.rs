@@ -1,12 +1,12 @@
 //! The messages about what has no recovery. Each is sent once.
 
 use ditto_evaluator::Code;
-use ditto_host::Untrusted;
+use ditto_host::{Untrusted, counted};
 
 use super::delivery::{Notification, with_codes};
 use crate::model::state::State;
 use crate::model::trouble::{Kind, Open};
-use crate::model::units::{counted, date};
+use crate::model::units::date;
 use crate::status::losses::retry_advice;
 use crate::status::{Finding, Report, open_items};
 

@@ -2,6 +2,7 @@
 
 use alloy::primitives::I256;
 use ditto_evaluator::{Code, Diagnostic, Item, Join, List};
+use ditto_host::counted;
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::Breach;
 
@@ -13,7 +14,6 @@ use crate::dry_run::payer::{self, Payer};
 use crate::model::decoder::Decoder;
 use crate::model::publication;
 use crate::model::sentence::Payments;
-use crate::model::units::counted;
 
 /// Most skipped items that a report names.
 const MAX_NAMED: usize = 5;

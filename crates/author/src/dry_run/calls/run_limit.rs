@@ -2,12 +2,12 @@
 
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_evaluator::{Code, Diagnostic, Item, Join, Key, Refusal, Spent, totals_after};
+use ditto_host::counted;
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::Policy;
 
 use crate::model::sentence::Payments;
 use crate::model::tokens::Units;
-use crate::model::units::counted;
 
 /// The limits for all operations of a run together.
 pub(super) struct RunLimits<'a> {

@@ -2,13 +2,13 @@
 
 use alloy::dyn_abi::DynSolType;
 use alloy::primitives::{Address, B256, I256, U256};
+use ditto_host::counted;
 use ditto_sandbox_api::Call;
 
 use crate::model::amount::Amount;
 use crate::model::decoder::bytes;
 use crate::model::limits::onchain::{are_within, word};
 use crate::model::limits::{Allowed, Argument, Bound, Budget, Entry, SessionLimits};
-use crate::model::units::counted;
 
 impl SessionLimits {
     /// One line for each call with a limit, and one each for ether and gas; none if everything that the policy allows is possible.

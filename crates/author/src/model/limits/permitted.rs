@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{CallRule, Limits};
+use ditto_host::counted;
 
 use crate::model::amount::Amount;
 use crate::model::erc20::{approveCall, transferCall, transferFromCall};
@@ -14,7 +15,7 @@ use crate::model::limits::{Allowed, Entry, entries};
 use crate::model::manifest::{Manifest, ManifestError};
 use crate::model::sentence;
 use crate::model::tokens::Units;
-use crate::model::units::{counted, date};
+use crate::model::units::date;
 
 /// `enforced` has the limits on the chain, if there are any.
 pub(crate) fn sentences(

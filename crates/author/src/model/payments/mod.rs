@@ -33,6 +33,7 @@ mod tests;
 use std::path::PathBuf;
 
 use alloy::primitives::{Address, U256};
+use ditto_host::counted;
 use serde::{Deserialize, Serialize};
 
 /// The `[payments]` table.
@@ -99,7 +100,7 @@ pub(crate) struct Summary {
 
 impl std::fmt::Display for Summary {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let recipients = crate::model::units::counted(self.recipients, "recipient");
+        let recipients = counted(self.recipients, "recipient");
         let total = crate::model::tokens::decimal(self.total, self.decimals);
         write!(f, "each run pays {recipients} a total of {total} of token {}", self.token)
     }

@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use alloy::primitives::Address;
+use ditto_host::counted;
 use serde::Serialize;
 
 use crate::model::payments::amounts::{has_exponent, is_digits};
 use crate::model::payments::columns::Layout;
 use crate::model::payments::error::Cell;
 use crate::model::payments::records::Record;
-use crate::model::units::counted;
 
 /// A column with more different values holds names or notes, and no status.
 const FEW_VALUES: usize = 8;

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::Address;
 use ditto_evaluator::{Code, Diagnostic, Join, Key};
+use ditto_host::counted;
 use serde_json::{Value, json};
 
 use crate::model::payments::rows::{Row, Rows, key_of};
 use crate::model::tokens::decimal;
-use crate::model::units::counted;
 use crate::send::edit::previous::Run;
 use crate::send::succession::LATER;
 

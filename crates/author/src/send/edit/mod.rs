@@ -23,6 +23,7 @@ use std::collections::BTreeSet;
 use alloy::primitives::Address;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_evaluator::{Code, Diagnostic, Join};
+use ditto_host::counted;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Call;
 use ditto_workflow::registry::Workflow;
@@ -37,7 +38,7 @@ use crate::chain::network::Network;
 use crate::chain::{following, published, revision};
 use crate::model::payments::rows::key_of;
 use crate::model::payments::script;
-use crate::model::units::{counted, date};
+use crate::model::units::date;
 use crate::send::fingerprint::Fingerprint;
 
 /// When a plan executes.

@@ -3,13 +3,14 @@
 use std::fmt;
 
 use ditto_evaluator::{Code, Diagnostic};
+use ditto_host::counted;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Event;
 use serde::ser::SerializeStruct;
 use serde::{Serialize, Serializer};
 
 use crate::chain::items::Run;
-use crate::model::units::{counted, date, timestamp};
+use crate::model::units::{date, timestamp};
 use crate::status::open_items::{Naming, OpenList};
 
 #[derive(Clone, Debug, PartialEq, Eq)]

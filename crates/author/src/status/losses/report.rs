@@ -1,5 +1,6 @@
 //! What a workflow has skipped or given up, and how that is put into words.
 
+use ditto_host::counted;
 use ditto_protocol::task::WorkflowId;
 use serde::Serialize;
 
@@ -7,7 +8,7 @@ use super::loss::Loss;
 use crate::chain::items::{Ledger, Stage};
 use crate::chain::network::Network;
 use crate::chain::read_error::{public_cause, rpc_cause};
-use crate::model::units::{counted, date};
+use crate::model::units::date;
 use crate::status::Finding;
 
 /// What the latest runs did with their items and events.
