@@ -95,7 +95,7 @@ test.each(
   );
 });
 
-test("a list of 6 or 60 workflows takes at most 20 round trips", { timeout: 400_000 }, async ({ onTestFinished }) => {
+test("a list of 6 or 60 workflows takes at most 20 round trips", async ({ onTestFinished }) => {
   const chain = await copyChain();
   onTestFinished(chain.stop);
   const user = await (await connect(chain.file)).user("listed");
