@@ -1,7 +1,7 @@
 // run.sh repeats every run of this file in the real sandbox, and compares outcome, calls, reads and log.
 import { readFileSync, readdirSync } from "node:fs";
 import { Revert, RunError, type Scenario, runWorkflow, testAccount } from "@ditto/workflow/testing";
-import { erc20Abi, toHex } from "viem";
+import { encodeErrorResult, erc20Abi, parseAbi, toHex } from "viem";
 import { expect, test } from "vitest";
 
 const sandbox = `${process.env.REPOSITORY}/crates/sandbox`;
@@ -24,6 +24,22 @@ test("time and chance come from the scenario, in UTC", async () => {
   expect(first.logs[0]).toBe('1803895200000 10 7n {"a":"5"}');
   expect(same.logs).toEqual(first.logs);
   expect(parseFloat(next.logs[1])).not.toBe(parseFloat(first.logs[1]));
+});
+
+test("a cost's estimate explains a revert by its text, or by an error of the call's ABI", async () => {
+  const errors = parseAbi(["error Paused(uint256 until)"]);
+  const returns = {
+    name: new Revert("no name"),
+    symbol: new Revert(encodeErrorResult({ abi: errors, args: [7n] })),
+  };
+  const { logs } = await run(
+    `for (const functionName of ["name", "symbol"]) {
+      const calls = [{ to: address, abi: [...abi, ...ctx.args.errors], functionName }];
+      ctx.log(await ctx.chain(1).estimateMaxCost({ calls }).catch((error) => error.message));
+    }`,
+    { args: { errors }, chains: { 1: { contracts: [{ address: token, abi: erc20Abi, returns }] } } },
+  );
+  expect(logs).toEqual(["the call reverted: no name", "the call reverted: Paused(7n)"]);
 });
 
 test("every kind of read is answered", async () => {

@@ -188,5 +188,12 @@ export async function estimateMaxCost(ask, options, account) {
   const given = listOf(options?.calls, `${caller}: calls`);
   const calls = given.map((call, index) => simulated(call, `${caller}: calls[${index}]`));
   const sender = senderOf(account, caller);
-  return BigInt(await execute(ask, "ditto_estimateMaxCost", caller, new CallExecutionError(), { sender, calls }));
+  const failure = new CallExecutionError();
+  try {
+    return BigInt(await execute(ask, "ditto_estimateMaxCost", caller, failure, { sender, calls }));
+  } catch (error) {
+    if (failure.name !== "CallReverted") throw error;
+    // The answer does not say which call has reverted.
+    throw revert(failure, failure.data, { abi: given.flatMap((call) => call.abi ?? []), message: "A call reverted." });
+  }
 }
