@@ -2,11 +2,13 @@
 
 pub(crate) mod block_proof;
 pub(crate) mod chain_id_check;
+mod exchange;
 mod fault;
 pub(crate) mod health;
 mod kept_logs;
 mod merging;
 pub(crate) mod meters;
+mod overtaking;
 mod pace;
 mod pacer;
 mod proving;
@@ -15,14 +17,15 @@ mod round_trips;
 mod selection;
 mod unbatched;
 mod waiting;
+mod wrong_chain;
 
 use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
-use alloy::primitives::{Address, B256, U64};
-use alloy::transports::http::reqwest::{self, StatusCode, header};
+use alloy::primitives::B256;
+use alloy::transports::http::reqwest;
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Semaphore;
 
@@ -31,42 +34,24 @@ use self::kept_logs::KeptLogs;
 pub(crate) use self::kept_logs::excluded;
 use self::merging::Queue;
 use self::pacer::Pacer;
-use self::quoting::{quote, without_credentials};
 use self::round_trips::RoundTrips;
-pub(crate) use self::selection::{batches, next};
-use self::unbatched::{Form, may_concern_form};
+pub(crate) use self::selection::{batches, next, preferred};
+pub(crate) use self::wrong_chain::LEFT_OUT;
 use crate::endpoint::block_proof::BlockProofs;
 use crate::endpoint::chain_id_check::{CHAIN_ID_TTL, ChainIdCheck};
 use crate::endpoint::health::{Aside, Health, PauseReason};
 use crate::endpoint::meters::Meters;
 use crate::wire::http;
-use crate::wire::jsonrpc::{self, Refusal, Reply};
+use crate::wire::jsonrpc::Reply;
 use crate::wire::mock_transport::MockTransport;
-use crate::wire::node_error::Kind;
 use crate::wire::obstacle::Obstacle;
 use crate::wire::page_size::Learned;
-use crate::wire::refused::InParts;
 use crate::wire::slow::Slow;
-use crate::{Anchor, Request, RpcConfigError, RpcLimits, RpcUrl, at};
+use crate::{Anchor, Request, RpcConfigError, RpcLimits, RpcUrl};
 
-/// After this time, a request in the batch may be slow by itself. It is many times what an honest endpoint takes,
-/// and a quarter of a short slot.
-const SLOW_AFTER: Duration = Duration::from_millis(500);
-/// If an endpoint returns a balance within this time, it is nearby and not overloaded, so the unanswered request is
-/// slow by itself. Asking for its head would not show this, because an endpoint that is busy with calls still
-/// returns its head.
-const PROBE_TIMEOUT: Duration = Duration::from_millis(250);
 /// From this round trip on, waiting batches are merged. A nearer endpoint answers a slot's batches one by one, which
 /// keeps slow calls apart from the others.
 const MERGING_FROM: Duration = Duration::from_millis(25);
-/// The address whose balance is requested then.
-const PROBE_ADDRESS: Address = Address::repeat_byte(0xff);
-
-/// Follows the error of an endpoint that is on another chain while others work.
-pub(crate) const LEFT_OUT: &str = "Until then it is left out: nothing is read from it or sent to it";
-
-/// If a connection is closed on fewer requests than this, the batch size is not the reason.
-const MIN_OVERSIZED_BATCH: usize = 50;
 
 /// How a batch is sent.
 #[derive(Clone, Copy, Debug)]
@@ -254,19 +239,6 @@ impl Endpoint {
         self.batch_limit().saturating_sub(guards(requests)).max(1)
     }
 
-    /// Lowers the batch limit after a batch of this size was refused. `reported_limit` comes from the endpoint.
-    fn lower_batch_limit(&self, asked: usize, reported_limit: Option<usize>) {
-        let most = reported_limit.filter(|most| (1..asked).contains(most)).unwrap_or(asked / 2).max(1);
-        if self.batch_limit.fetch_min(most, Ordering::Relaxed) > most {
-            tracing::warn!(
-                chain = self.chain,
-                endpoint = self.name,
-                most,
-                "an endpoint accepts only smaller batches than configured; sending it smaller ones from now on"
-            );
-        }
-    }
-
     /// Sends requests as soon as the limits allow, and records how the endpoint performs. The replies are in the
     /// order of the requests.
     pub(crate) async fn send(&self, requests: &[&Request], sending: Sending) -> Result<Vec<Reply>, Fault> {
@@ -358,42 +330,6 @@ impl Endpoint {
         }
     }
 
-    /// Waits for the answers. A batch that yields is cancelled if the endpoint answers a newer request first. A single request
-    /// is never cancelled, but is then remembered as slow.
-    async fn answers(&self, asked: &[&Request], yields: bool) -> Result<Vec<Reply>, Fault> {
-        let block = if yields { asked.iter().find_map(|request| request.anchor.hash()) } else { None };
-        let Some(block) = block else { return self.exchange_with_proofs(asked).await };
-        let alone = sole_anchored(asked);
-        let exchange = self.exchange_with_proofs(asked);
-        tokio::pin!(exchange);
-        tokio::select! {
-            biased;
-            outcome = &mut exchange => {
-                if let (Some(alone), Ok(_)) = (alone, &outcome) {
-                    self.slow.remove(alone);
-                }
-                return outcome;
-            }
-            () = self.overtaken(block) => {}
-        }
-        let Some(alone) = alone else { return Err(Fault::Overtaken) };
-        self.slow.insert(alone);
-        exchange.await
-    }
-
-    /// Returns when the endpoint promptly answers a newer request about the same block.
-    async fn overtaken(&self, block: B256) {
-        let balance = Request::balance(PROBE_ADDRESS, at(block));
-        loop {
-            tokio::time::sleep(SLOW_AFTER + self.round_trip()).await;
-            self.pacer.wait(1).await;
-            let answer = tokio::time::timeout(PROBE_TIMEOUT, self.exchange(&[&balance])).await;
-            if answer.is_ok_and(|answer| answer.is_ok_and(|replies| matches!(replies.as_slice(), [Reply::Result(_)]))) {
-                return;
-            }
-        }
-    }
-
     /// Records a fault.
     pub(crate) fn fault(&self, fault: &Fault) {
         if let Some(counter) = self.meters.failures.get(fault.kind()) {
@@ -438,166 +374,9 @@ impl Endpoint {
         let why = why.label();
         tracing::warn!(chain, endpoint, %block, why, "an endpoint is set aside: it does not have the pinned block");
     }
-
-    /// The id of the endpoint's chain.
-    pub(crate) async fn chain_id(&self) -> Result<u64, Fault> {
-        let request = Request::chain_id();
-        match self.exchange(&[&request]).await?.pop() {
-            Some(Reply::Result(id)) => serde_json::from_str::<U64>(id.get())
-                .map(|id| id.to())
-                .map_err(|_| Fault::Garbled("eth_chainId is not a quantity".into())),
-            _ => Err(Fault::Incomplete),
-        }
-    }
-
-    /// Checks the endpoint's chain id; the endpoint is excluded while the id is wrong. Fails if it reports none.
-    pub(crate) async fn verify_chain_id(&self) -> Result<(), Fault> {
-        let was_on_wrong_chain = self.chain_id_check.wrong_chain().is_some();
-        let found = self.chain_id().await.inspect_err(|fault| {
-            if matches!(fault, Fault::Unreachable(..) | Fault::Status { .. }) {
-                self.meters.up.set(0.0);
-            }
-        })?;
-        match self.record_chain_id(found) {
-            Err(fault) => self.fault(&fault),
-            // An endpoint that fails other requests must answer those before it counts as healthy.
-            Ok(()) if was_on_wrong_chain || self.trouble().is_none() => self.answered(),
-            Ok(()) => {}
-        }
-        Ok(())
-    }
-
-    /// The error of an endpoint that is on another chain.
-    pub(crate) fn wrong_chain_error(&self) -> Option<RpcConfigError> {
-        let found = self.chain_id_check.wrong_chain()?;
-        Some(RpcConfigError::WrongChain { expected: self.chain, endpoint: self.name.clone(), found })
-    }
-
-    /// Only an explicit other id counts: an endpoint without `eth_chainId` is accepted.
-    fn check_chain(&self, reply: Option<Reply>) -> Result<(), Fault> {
-        let Some(Reply::Result(id)) = reply else {
-            return self.chain_id_check.wrong_chain().map_or(Ok(()), |found| Err(Fault::WrongChain(found)));
-        };
-        self.record_chain_id(serde_json::from_str::<U64>(id.get()).map_or(self.chain, |id| id.to()))
-    }
-
-    fn record_chain_id(&self, found: u64) -> Result<(), Fault> {
-        if self.chain_id_check.record_chain_id(found, Instant::now())
-            && let Some(error) = self.wrong_chain_error()
-        {
-            tracing::warn!("{error}. {LEFT_OUT}");
-        }
-        if found == self.chain { Ok(()) } else { Err(Fault::WrongChain(found)) }
-    }
-
-    /// Sends requests and returns the replies. If there are more than the endpoint accepts at once, which the
-    /// checks around a single request may cause, it sends several batches.
-    async fn exchange(&self, requests: &[&Request]) -> Result<Vec<Reply>, Fault> {
-        let most = self.batch_limit();
-        if requests.len() <= most {
-            return self.exchange_at_once(requests).await;
-        }
-        let mut replies = Vec::with_capacity(requests.len());
-        for part in requests.chunks(most) {
-            replies.extend(self.exchange_at_once(part).await?);
-        }
-        Ok(replies)
-    }
-
-    async fn exchange_as(&self, form: Form, requests: &[&Request]) -> Result<Vec<Reply>, Fault> {
-        let first = self.ids.fetch_add(requests.len() as u64, Ordering::Relaxed);
-        let body = jsonrpc::body(requests, first).map_err(|error| Fault::Garbled(error.to_string()))?;
-        let body = match form {
-            Form::Array => body,
-            Form::Object => body.trim_matches(['[', ']']).to_owned(),
-        };
-        self.meters.bytes.increment(body.len() as u64);
-        let (status, answer) = match &self.transport {
-            Transport::Http(http) => self.post(http, body, requests.len()).await?,
-            Transport::Mock(chain) => {
-                let answer = chain.answer(&self.url, body).await;
-                (StatusCode::OK, answer.map_err(|cause| Fault::Unreachable(cause, None))?)
-            }
-        };
-        self.meters.bytes.increment(answer.len() as u64);
-        match jsonrpc::replies(&answer, first, requests.len()) {
-            Ok(mut replies) => {
-                for reply in &mut replies {
-                    if let Reply::Error(error) = reply {
-                        error.message = without_credentials(&error.message, &self.url);
-                    }
-                }
-                Ok(replies)
-            }
-            Err(Refusal::InParts(InParts::TooLong)) => Err(Fault::TooLarge),
-            Err(Refusal::InParts(InParts::TooMany(reported_limit))) => {
-                self.lower_batch_limit(requests.len(), reported_limit);
-                Err(Fault::TooMany)
-            }
-            // Some endpoints send JSON-RPC errors with an HTTP status, others only the status.
-            Err(Refusal::Garbled(_)) if !status.is_success() => Err(Fault::status(status, &answer, &self.url)),
-            Err(Refusal::Garbled(_)) if fault::is_web_page(&answer) => Err(Fault::WebPage),
-            Err(Refusal::Garbled(cause)) => Err(Fault::Garbled(quote(&cause, &self.url))),
-            Err(Refusal::Error(error)) if error.kind == Kind::RateLimit => Err(Fault::Limited(None)),
-            Err(Refusal::Error(error)) => Err(Fault::Refused {
-                cause: quote(&format!("{} {}", error.code, error.message), &self.url),
-                may_concern_form: may_concern_form(&error),
-            }),
-        }
-    }
-
-    /// Posts a body with this many requests, and reads the answer.
-    async fn post(
-        &self,
-        http: &reqwest::Client,
-        body: String,
-        requests: usize,
-    ) -> Result<(StatusCode, Vec<u8>), Fault> {
-        let sent = http.post(self.url.clone()).header(header::CONTENT_TYPE, "application/json").body(body).send();
-        let mut response = match sent.await {
-            Ok(response) => response,
-            Err(error) => {
-                // Older releases of Erigon report a batch that is too large in this way.
-                if requests > MIN_OVERSIZED_BATCH
-                    && http::root_cause(&error).contains("closed before message completed")
-                {
-                    self.lower_batch_limit(requests, None);
-                    return Err(Fault::TooMany);
-                }
-                return Err(Fault::unreachable(error));
-            }
-        };
-        let status = response.status();
-        let wait =
-            response.headers().get(header::RETRY_AFTER).and_then(|value| value.to_str().ok()?.trim().parse().ok());
-        let wait = wait.map(Duration::from_secs);
-        if status == StatusCode::TOO_MANY_REQUESTS || (status == StatusCode::SERVICE_UNAVAILABLE && wait.is_some()) {
-            return Err(Fault::Limited(wait));
-        }
-        if status == StatusCode::PAYLOAD_TOO_LARGE {
-            return Err(Fault::TooLarge);
-        }
-        let mut answer = Vec::new();
-        while let Some(chunk) = response.chunk().await.map_err(Fault::unreachable)? {
-            if answer.len() + chunk.len() > self.limits.response_bytes {
-                return Err(Fault::TooLarge);
-            }
-            answer.extend_from_slice(&chunk);
-        }
-        Ok((status, answer))
-    }
 }
 
 /// Number of requests that are added to these to check that the endpoint has their block.
 pub(crate) fn guards(requests: &[&Request]) -> usize {
     if requests.iter().any(|request| matches!(request.anchor, Anchor::Chain(_))) { 2 } else { 0 }
-}
-
-/// The single request about a block, if there is exactly one. The others only check the block.
-fn sole_anchored<'a>(asked: &[&'a Request]) -> Option<&'a Request> {
-    let mut anchored = asked.iter().copied().filter(|request| request.anchor != Anchor::None);
-    match (anchored.next(), anchored.next()) {
-        (alone, None) => alone,
-        _ => None,
-    }
 }

@@ -22,6 +22,11 @@ pub(crate) fn batches<T>(mut all: &[T], most: usize, bytes: usize, length_of: im
     batches
 }
 
+/// The endpoint that a new request would go to.
+pub(crate) fn preferred(endpoints: &[Endpoint]) -> Option<&Endpoint> {
+    next(endpoints, None, &[]).map(|(endpoint, _)| endpoint)
+}
+
 /// The endpoint to try next: the first that works, otherwise the one whose pause ends first.
 pub(crate) fn next<'e>(
     endpoints: &'e [Endpoint],

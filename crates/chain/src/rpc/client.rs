@@ -6,6 +6,7 @@
 //! all of them again if one reports that. Requests about no particular block that were sent together are answered by
 //! one endpoint. A rate limit is waited for once no other endpoint is left.
 
+mod balances;
 pub(crate) mod call_each;
 mod local_evm;
 mod pin_agreement;
@@ -25,7 +26,7 @@ use self::pin_agreement::Agreed;
 use self::sharing::{OtherUsers, Sharing};
 use crate::endpoint::block_proof::{BlockProofs, HISTORY};
 use crate::endpoint::health::Aside;
-use crate::endpoint::{Endpoint, EndpointSettings, Fault, Sending, batches, excluded, guards, next};
+use crate::endpoint::{Endpoint, EndpointSettings, Fault, Sending, batches, excluded, guards, next, preferred};
 use crate::evm::Evm;
 use crate::rpc::arrivals::Arrivals;
 use crate::wire::behind::{is_behind, lag_pauses};
@@ -80,26 +81,26 @@ struct Interpreted {
 /// The time that a cheap request takes at the endpoint that is asked first.
 #[must_use]
 pub fn round_trip(rpc: &Rpc) -> Duration {
-    next(&rpc.endpoints(), None, &[]).map_or(Duration::ZERO, |(endpoint, _)| endpoint.round_trip())
+    preferred(&rpc.endpoints()).map_or(Duration::ZERO, Endpoint::round_trip)
 }
 
 /// The time until a request reaches that endpoint, with its wait for the rate limit.
 #[must_use]
 pub fn delivery_time(rpc: &Rpc) -> Duration {
-    let time = |(endpoint, _): (&Endpoint, _)| endpoint.queue_time() + endpoint.round_trip() / 2;
-    next(&rpc.endpoints(), None, &[]).map_or(Duration::ZERO, time)
+    let time = |endpoint: &Endpoint| endpoint.queue_time() + endpoint.round_trip() / 2;
+    preferred(&rpc.endpoints()).map_or(Duration::ZERO, time)
 }
 
 /// Whether recent batches have waited for that endpoint's rate limit.
 #[must_use]
 pub fn is_throttled(rpc: &Rpc) -> bool {
-    next(&rpc.endpoints(), None, &[]).is_some_and(|(endpoint, _)| endpoint.is_throttled())
+    preferred(&rpc.endpoints()).is_some_and(Endpoint::is_throttled)
 }
 
 /// Whether recent batches have waited for that endpoint's rate limit, or queued at its node.
 #[must_use]
 pub fn is_congested(rpc: &Rpc) -> bool {
-    next(&rpc.endpoints(), None, &[]).is_some_and(|(endpoint, _)| endpoint.is_congested())
+    preferred(&rpc.endpoints()).is_some_and(Endpoint::is_congested)
 }
 
 /// Why the first endpoint has not answered its last request, if the cause is a known one.
@@ -111,7 +112,7 @@ pub fn obstacle(rpc: &Rpc) -> Option<Obstacle> {
 /// Waits until other requests leave a part of the endpoint's rate unused. Searches of history call it before each page.
 pub async fn yield_to_due_work(rpc: &Rpc) {
     for _ in 0..MAX_YIELDS {
-        if next(&rpc.endpoints(), None, &[]).is_none_or(|(endpoint, _)| endpoint.has_spare_rate()) {
+        if preferred(&rpc.endpoints()).is_none_or(Endpoint::has_spare_rate) {
             return;
         }
         tokio::time::sleep(YIELD_PAUSE).await;
@@ -492,7 +493,7 @@ impl Rpc {
 
     /// What is known about the range limit of the endpoint that is asked first.
     pub(crate) fn page_size(&self) -> Learned {
-        next(&self.endpoints(), None, &[]).map_or_default(|(endpoint, _)| endpoint.page_size.clone())
+        preferred(&self.endpoints()).map_or_default(|endpoint| endpoint.page_size.clone())
     }
 
     /// Why a request has no answer from any endpoint.

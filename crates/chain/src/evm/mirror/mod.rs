@@ -30,7 +30,7 @@ use super::load::{Layer, load};
 use super::pinned::Base;
 use super::source::{LoadError, Source};
 use super::{Evm, ROUNDS};
-use crate::endpoint::{Endpoint, next};
+use crate::endpoint::{Endpoint, preferred};
 
 /// Slots that are reloaded in each traced step although no trace names them.
 const SPOT_CHECKS: usize = 256;
@@ -293,7 +293,7 @@ impl Mirror {
             return Some(written);
         }
         // Providers price a trace like many calls, and a late step has more blocks to trace.
-        if next(&source.endpoints, None, &[]).is_some_and(|(endpoint, _)| endpoint.is_throttled()) {
+        if preferred(&source.endpoints).is_some_and(Endpoint::is_throttled) {
             return None;
         }
         self.changes = ChangeSource::Traces;

@@ -145,8 +145,10 @@ impl Sharing {
         }
         let (sender, receiver) = oneshot::channel();
         let awaited = receiver.shared();
-        if let Some(weak) = awaited.downgrade() {
-            cache.entries.insert(request.clone(), Entry::Awaited(weak));
+        if let Some(weak) = awaited.downgrade()
+            && cache.entries.insert(request.clone(), Entry::Awaited(weak)).is_none()
+        {
+            cache.bytes += request.params.len();
         }
         let kind = self.kind(&request);
         self.waiting.add(Asked { request, kind, sender });
@@ -238,7 +240,7 @@ impl Cache {
             Err(_) => None,
         };
         *entry = if kept_bytes.is_some() { Entry::Answered(answer.clone()) } else { Entry::Failed };
-        self.bytes += request.params.len() + kept_bytes.unwrap_or_default();
+        self.bytes += kept_bytes.unwrap_or_default();
         if self.bytes > MAX_BYTES {
             *self = Self { was_emptied: true, head_reads: self.head_reads, ..Self::default() };
         }
