@@ -11,11 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZero;
 use std::sync::Arc;
 
-use alloy::primitives::Address;
-use alloy::sol_types::SolCall;
-
-use ditto_chain::bindings::EntryPoint::balanceOfCall;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionOfCall;
+use ditto_chain::ContractsConfig;
 use ditto_chain::mirror::QueryId;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::Pin;
@@ -302,19 +298,9 @@ impl Agenda {
         self.woken.extend(waiting);
     }
 
-    /// Whether a call must be tried at the node to learn its cost. The checks of sessions and funds are always light.
-    pub(super) fn needs_trial(&self, id: QueryId, chain: u64, to: Address, data: &[u8]) -> bool {
-        let contracts = &self.target.contracts;
-        let own =
-            [(contracts.validator_module, sessionOfCall::SELECTOR), (contracts.entry_point, balanceOfCall::SELECTOR)];
-        let is_own = chain == self.target.id
-            && own.iter().any(|(contract, selector)| *contract == to && data.starts_with(selector));
-        !is_own && self.reads.watched.is_unknown(id)
-    }
-
-    /// The EntryPoint, if this is the target chain.
-    pub(super) fn entry_point(&self, chain: u64) -> Option<Address> {
-        (chain == self.target.id).then_some(self.target.contracts.entry_point)
+    /// The network's contracts, if this is the target chain.
+    pub(super) fn contracts(&self, chain: u64) -> Option<ContractsConfig> {
+        (chain == self.target.id).then_some(self.target.contracts)
     }
 
     /// Visits the woken workflows.

@@ -5,7 +5,6 @@
 
 use std::sync::atomic::Ordering;
 
-use alloy::primitives::{Address, U256};
 use ditto_chain::mirror::{FULL_GAS, Job, Query};
 use ditto_daemon::stage::Deadline;
 use ditto_protocol::proposal::Pin;
@@ -14,6 +13,7 @@ use futures::StreamExt;
 
 use super::Pass;
 use super::answer::{Answer, read_of};
+use super::together::{self, Sorted};
 
 /// Light reads that wait for the node at the same time. Heavier ones get as much gas together.
 const CONCURRENT: u64 = 256;
@@ -24,6 +24,8 @@ const UNMETERED: usize = 8;
 const UNMETERED_PERCENT: u32 = 20;
 /// Nonces that are read together: four requests, and about a megabyte.
 const NONCES: usize = 10_000;
+/// Payers whose funds and sessions are read together: five requests.
+const PAYERS: usize = 1_024;
 
 /// Asks for the lightest reads of a chain without a mirror, and returns the others to the next queue.
 pub(super) async fn poll_by_gas(pin: Pin, queue: Vec<(Job, u64)>, heavy_until: &mut Option<Deadline>, pass: &Pass<'_>) {
@@ -33,38 +35,44 @@ pub(super) async fn poll_by_gas(pin: Pin, queue: Vec<(Job, u64)>, heavy_until: &
     let Some(gas) = jobs.iter().map(|job| job.gas).min() else { return };
     let heavier = jobs.extract_if(.., |job| job.gas > gas).map(|job| job.id);
     pass.agenda().reads.watched.requeue(pin.chain_id, heavier);
-    let entry_point = pass.agenda().entry_point(pin.chain_id);
-    let nonces: Vec<Job> = jobs.extract_if(.., |job| slot_of(job, entry_point).is_some()).collect();
+    let Some(node) = pass.scheduler.chains.get(&pin.chain_id) else { return };
+    let contracts = pass.agenda().contracts(pin.chain_id);
+    let Sorted { nonces, balances, calls, others } = Sorted::new(jobs, contracts);
     let ask = |job: Job| async move {
         if lacks_gas(pin, &job, pass).await { (job, None) } else { read(pin, job, pass).await }
     };
     let heavy_deadline = || Deadline::after(pass.scheduler.slot_duration * HEAVY_PERCENT / 100);
     let until = if gas > LIGHT_GAS { *heavy_until.get_or_insert_with(heavy_deadline) } else { Deadline::none() };
     let concurrent = (CONCURRENT * LIGHT_GAS / gas) as usize;
-    tokio::join!(poll(jobs, ask, concurrent, until, pass), poll_nonces(pin, entry_point, nonces, pass));
+    let rpc = node.rpc();
+    tokio::join!(
+        poll(others, ask, concurrent, until, pass),
+        poll_together(pin, nonces, |slots| together::nonces(rpc, contracts, slots, pin), NONCES, pass),
+        poll_together(pin, balances, |accounts| together::balances(rpc, accounts, pin), PAYERS, pass),
+        poll_together(pin, calls, |calls| together::calls(rpc, calls, pin), 2 * PAYERS, pass),
+    );
 }
 
-/// The slot that a job reads, if it belongs to this contract.
-fn slot_of(job: &Job, contract: Option<Address>) -> Option<U256> {
-    let Query::Storage(address, slot) = *job.query else { return None };
-    (Some(address) == contract).then_some(slot)
-}
-
-/// Reads the EntryPoint's slots together. Each crossing watches three, which would otherwise take most of the requests.
-async fn poll_nonces(pin: Pin, entry_point: Option<Address>, jobs: Vec<Job>, pass: &Pass<'_>) {
-    let Some((contract, node)) = entry_point.zip(pass.scheduler.chains.get(&pin.chain_id)) else { return };
-    for jobs in jobs.chunks(NONCES) {
-        let slots: Vec<U256> = jobs.iter().filter_map(|job| slot_of(job, entry_point)).collect();
-        let values = node.rpc().load_slots(contract, &slots, pin.hash).await;
+/// Polls the reads that share requests, so many at a time. If `load` has no answers, each read gets its own request.
+async fn poll_together<T: Clone, F: Future<Output = Option<Vec<Answer>>>>(
+    pin: Pin,
+    reads: Vec<(Job, T)>,
+    load: impl Fn(Vec<T>) -> F,
+    at_a_time: usize,
+    pass: &Pass<'_>,
+) {
+    for reads in reads.chunks(at_a_time) {
+        let (jobs, subjects): (Vec<Job>, Vec<T>) = reads.iter().cloned().unzip();
+        let answers = load(subjects).await;
         if pass.slot.context.gate.is_void() {
             return;
         }
-        let Some(values) = values else {
-            poll(jobs.to_vec(), |job| read(pin, job, pass), CONCURRENT as usize, Deadline::none(), pass).await;
+        let Some(answers) = answers else {
+            poll(jobs, |job| read(pin, job, pass), CONCURRENT as usize, Deadline::none(), pass).await;
             continue;
         };
-        for (job, value) in jobs.iter().zip(values) {
-            pass.agenda().answered(job.id, Answer::Returned(value.to_be_bytes::<32>().into()), true);
+        for (job, answer) in jobs.iter().zip(answers) {
+            pass.agenda().answered(job.id, answer, true);
         }
         pass.visit().await;
     }
@@ -80,7 +88,7 @@ pub(super) async fn poll_unmetered(pin: Pin, jobs: Vec<Job>, pass: &Pass<'_>) {
 async fn lacks_gas(pin: Pin, job: &Job, pass: &Pass<'_>) -> bool {
     let Query::Call { from, to, data } = &*job.query else { return false };
     let Some(node) = pass.scheduler.chains.get(&pin.chain_id) else { return false };
-    let is_tried = job.gas < FULL_GAS && pass.agenda().needs_trial(job.id, pin.chain_id, *to, data);
+    let is_tried = job.gas < FULL_GAS && pass.agenda().reads.watched.is_unknown(job.id);
     is_tried && node.lacks_gas((*from, *to), data, pin.hash, job.gas).await
 }
 

@@ -21,6 +21,7 @@ mod refresh;
 mod rotation;
 mod slot;
 mod subscribers;
+mod together;
 mod watched;
 
 use std::collections::{BTreeMap, VecDeque};

@@ -1,8 +1,9 @@
 //! Drives the scheduler without a chain or a runtime, and compares it with evaluating every workflow. A slot is a second.
 #![allow(clippy::unwrap_used)]
 
-use alloy::primitives::{B256, U256};
-use alloy::sol_types::SolValue;
+use alloy::primitives::{Address, B256, U256};
+use alloy::sol_types::{SolCall, SolValue};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionOfCall;
 use ditto_chain::mirror::Query;
 use ditto_protocol::paymaster::Payer;
 use ditto_sandbox::ReadRequest;
@@ -563,13 +564,4 @@ fn a_recheck_reports_a_workflow_that_nothing_woke() {
     bench.agenda.reads.watched.answered(*id, known.clone(), false);
     let planned = bench.plan();
     assert_eq!((planned.evaluated, planned.rechecked), (vec![], vec![1]));
-}
-
-#[test]
-fn only_calls_of_other_contracts_need_a_trial_of_their_gas() {
-    let mut bench = Bench::new();
-    let id = bench.agenda.reads.watched.add(CHAIN, call(ORACLE, Default::default()), Payer::Account(ORACLE));
-    let session = &sessionOfCall::SELECTOR[..];
-    let calls = [(CHAIN, MODULE, session), (2, MODULE, session), (CHAIN, ORACLE, session), (CHAIN, MODULE, &[1])];
-    assert_eq!(calls.map(|(chain, to, data)| bench.agenda.needs_trial(id, chain, to, data)), [false, true, true, true]);
 }

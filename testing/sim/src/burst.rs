@@ -26,8 +26,6 @@ const ROUND_TRIP_MS: u64 = 100;
 const LONG_SLOT_SECONDS: u64 = 12;
 /// The slots without work. The list is due two slots before their end.
 const IDLE_SLOTS: u64 = 10;
-/// The requests with which a starting operator begins to watch a stop-loss.
-const STARTING_REQUESTS: u64 = 8;
 /// Only a steady gauge reaches this value.
 const STOP: u64 = 200;
 /// No other events have this topic.
@@ -43,9 +41,9 @@ const SLOTS_PER_THOUSAND: u64 = 6;
 const RETRY_PERIODS: u64 = 2;
 
 impl Burst {
-    /// The first slot whose pin has the new price.
+    /// The first slot whose pin has the new price. A starting operator may use one request for each stop-loss.
     fn crash(self) -> u64 {
-        let starting = |rate: u32| STARTING_REQUESTS * self.stop_losses / u64::from(rate) / self.slot_seconds;
+        let starting = |rate: u32| self.stop_losses / u64::from(rate) / self.slot_seconds;
         IDLE_SLOTS + self.rate.map_or(0, starting)
     }
 
