@@ -25,13 +25,17 @@ const MOST_CHECKS: usize = 4_096;
 /// The storage slot of the validator module's `_grants`. With another layout, a run only takes a round trip more.
 const GRANTS_SLOT: u64 = 3;
 
+type Run<'a> = (&'a Arc<Workflow>, Occurrence);
+
 impl Plan {
     /// Requests the state that these runs' operations will read: their nonces and sessions, and what each account's last
     /// operation read. Without this, every few operations would cost a request.
     pub(super) fn prefetch(&self, due: &[Due], context: &SlotContext) {
         // Twice the room, because some are in flight or have nothing to do.
         let most = if context.room.is_scarce() { context.room.operations_left().saturating_mul(2) } else { due.len() };
-        self.expect(due.iter().take(most).map(|due| (&*due.workflow, due.occurrence)), context);
+        let runs = due.iter().take(most).map(|due| (&due.workflow, due.occurrence));
+        self.expect(runs.clone(), context);
+        self.prefetch_sessions(runs.take(FEW_CHECKS), context);
     }
 
     /// Behind a remote endpoint, reads what these checks' runs will need while they are checked. Of many checks, only the
@@ -50,12 +54,9 @@ impl Plan {
         // The build stage reports an error.
         tokio::spawn(async move { operations.storage_price(pin).await });
         if count <= FEW_CHECKS {
-            self.expect(awake.clone().map(|check| (&*check.workflow, check.occurrence)), context);
-        }
-        if count <= FEW_CHECKS && !self.target.runs_calls() {
-            for check in awake.clone() {
-                self.prefetch_session(check, context);
-            }
+            let runs = awake.clone().map(|check| (&check.workflow, check.occurrence));
+            self.expect(runs.clone(), context);
+            self.prefetch_sessions(runs, context);
         }
         let payers = awake.map(|check| check.workflow.payer()).collect();
         Some(EarlyFunds::read(self.target.clone(), self.contracts, payers, context.clone()))
@@ -88,24 +89,30 @@ impl Plan {
         nonce_keys(self.contracts.validator_module, lane).map(|key| nonce_slot(workflow.account, key))
     }
 
-    /// Requests a run's session from the node. The build stage finds the answers in the cache, and reports errors.
-    fn prefetch_session(&self, check: &TriggerCheck, context: &SlotContext) {
-        let operations = self.operations.clone();
-        let workflow = check.workflow.clone();
-        let lane = workflow.lane(check.occurrence);
+    /// Requests these runs' sessions from a remote node that runs the calls. The build stage finds the answers in the cache,
+    /// and reports errors.
+    fn prefetch_sessions<'a>(&self, runs: impl Iterator<Item = Run<'a>>, context: &SlotContext) {
+        if context.round_trip.is_zero() || self.target.runs_calls() {
+            return;
+        }
         let pin = context.head.hash;
         let until = context.results_until;
-        // Only a run that may take several operations needs the limits.
-        let may_divide = workflow.events().next().is_some();
-        tokio::spawn(async move {
-            let standing = operations.standing(workflow.account, workflow.session_key, lane, pin);
-            let limits = may_divide.then(|| operations.limits(workflow.account, workflow.session_key, pin));
-            until.within(join(standing, OptionFuture::from(limits))).await
-        });
+        for (workflow, occurrence) in runs {
+            let operations = self.operations.clone();
+            let workflow = workflow.clone();
+            let lane = workflow.lane(occurrence);
+            // Only a run that may take several operations needs the limits.
+            let may_divide = workflow.events().next().is_some();
+            tokio::spawn(async move {
+                let standing = operations.standing(workflow.account, workflow.session_key, lane, pin);
+                let limits = may_divide.then(|| operations.limits(workflow.account, workflow.session_key, pin));
+                until.within(join(standing, OptionFuture::from(limits))).await
+            });
+        }
     }
 
     /// Tells the local EVM which state these runs will read.
-    fn expect<'a>(&self, runs: impl Iterator<Item = (&'a Workflow, Occurrence)> + Clone, context: &SlotContext) {
+    fn expect<'a>(&self, runs: impl Iterator<Item = Run<'a>> + Clone, context: &SlotContext) {
         let contracts = self.contracts;
         let entries = runs.clone().flat_map(|(workflow, occurrence)| {
             let nonce = |slot| StateKey::Slot(contracts.entry_point, slot);

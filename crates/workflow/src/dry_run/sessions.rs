@@ -10,8 +10,8 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use moka::future::Cache;
 use moka::policy::EvictionPolicy;
 
-/// The plan requests at most 64 sessions at once, and four slots' runs are rarely in progress together.
-const SESSIONS: u64 = 256;
+/// The plan requests at most 64 sessions at once, for each of two lanes, and eight slots' runs rarely wait together.
+const SESSIONS: u64 = 1_024;
 
 /// A block, an account and its session key.
 pub(super) type SessionAt = (B256, Address, Address);
