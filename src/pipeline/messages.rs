@@ -301,6 +301,8 @@ pub struct Ballot {
     pub hashes: Arc<[B256]>,
     /// The verdicts.
     pub verdicts: VerdictVector,
+    /// Whether it answers a request for votes in parts.
+    pub is_part: bool,
     /// The encoded vote.
     pub bytes: Vec<u8>,
     /// Whether it was gossiped, so that all nodes have it.

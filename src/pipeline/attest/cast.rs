@@ -33,7 +33,7 @@ pub struct Cast {
 
 impl Handler for Cast {
     type Item = Ballot;
-    const OUTCOMES: &'static [Outcome] = &["direct", "gossiped", "refused", "undelivered"];
+    const OUTCOMES: &'static [Outcome] = &["direct", "gossiped", "unasked", "refused", "undelivered"];
 
     async fn handle(&self, ballot: Ballot, deadline: Deadline) -> Outcome {
         let Ballot { slot, id: batch, .. } = ballot;
@@ -63,6 +63,8 @@ impl Cast {
         loop {
             match self.transport.send_vote(ballot.bytes.clone()).await {
                 Ok(_) => return "direct",
+                // A standby has asked for it, and gets it if the operations are still open after the aggregator's deadline.
+                Err(SendError::Refused(VoteRefusal::Unwanted)) if ballot.is_part => return "unasked",
                 Err(SendError::Refused(refusal))
                     if !matches!(refusal, VoteRefusal::Busy | VoteRefusal::RateLimited) =>
                 {
@@ -168,6 +170,16 @@ mod tests {
             ("direct", 1, false),
             "the vote is sent again"
         );
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_aggregator_may_refuse_a_part_that_a_standby_has_asked_for() {
+        let direct = Mutex::new(vec![Err(SendError::Refused(VoteRefusal::Unwanted))]);
+        let transport = Arc::new(ScriptedTransport { direct, gossip: Mutex::default(), gossiped: Mutex::default() });
+        let cast = Cast { transport, sent: Sent::default(), standby: Feed::none(), stats: Arc::default() };
+        let part = Ballot { is_part: true, ..Arc::into_inner(ballot(7, vec![1])).unwrap() };
+        assert_eq!(cast.handle(part, Deadline::after(Duration::from_secs(600))).await, "unasked");
+        assert_eq!(cast.sent.open().len(), 1, "it is kept for the standbys");
     }
 
     #[tokio::test(start_paused = true)]

@@ -42,6 +42,7 @@ pub(crate) fn ballot(slot: Slot, bytes: Vec<u8>) -> Arc<Ballot> {
         batch: empty_batch(slot),
         hashes: Arc::from([]),
         verdicts: VerdictVector(vec![]),
+        is_part: false,
         bytes,
         gossiped: AtomicBool::new(false),
     })

@@ -102,8 +102,8 @@ impl Work for Sign {
             signature: signature.to_bytes(),
         };
         let Ok(bytes) = vote.encode() else { return "malformed" };
-        let ballot =
-            Ballot { slot: context.slot, id, batch, hashes, verdicts, bytes, gossiped: AtomicBool::new(false) };
+        let gossiped = AtomicBool::new(false);
+        let ballot = Ballot { slot: context.slot, id, batch, hashes, verdicts, is_part: part, bytes, gossiped };
         self.cast.offer_blocking(ballot, context.votes_until);
         "signed"
     }
