@@ -417,7 +417,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let trying =
             async { if tries_each { self.try_each(session, own).await } else { self.try_tokens(session, own).await } };
         let (built, trials) = futures::join!(self.build(session, work), trying);
-        let mut trials = trials?;
+        let trials = trials?;
         // The first call's fault does not depend on the skip records. A grant's redemption precedes that call.
         let is_first = |index: usize| own[..index].iter().all(redeems_grant);
         let returned_false = |trials: &CallTrials, (fault, index)| {
@@ -450,9 +450,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if !refusal.depends_on_calls() || (!may_divide && up_to_last_token(own).is_empty()) {
             return Ok(failed(Fault::blocking_run(refusal), None).into());
         }
-        if !tries_each && trials.outcomes.len() < own.len() {
-            trials = self.try_each(session, own).await?;
-        }
+        let trials = self.try_rest(session, own, trials).await?;
         let outcomes = &trials.outcomes;
         let mut gas = 0;
         let mut fitting = 0;

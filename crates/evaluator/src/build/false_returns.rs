@@ -14,6 +14,8 @@ use super::{Evaluator, Failed};
 #[derive(Default)]
 pub(super) struct CallTrials {
     pub outcomes: Vec<Outcome>,
+    /// The number of calls that were sent. The endpoint's gas may have sufficed for fewer.
+    sent: usize,
     /// The number of calls that must be tried to notice every `false`.
     needed: usize,
 }
@@ -48,7 +50,18 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     /// Tries all of these calls.
     pub(super) async fn try_each(&self, session: &Session, calls: &[Call]) -> Result<CallTrials, RpcError> {
         let each: Vec<&[Call]> = calls.chunks(1).collect();
-        Ok(CallTrials { outcomes: self.try_items(session, &each).await?, needed: up_to_last_token(calls).len() })
+        let outcomes = self.try_items(session, &each).await?;
+        Ok(CallTrials { outcomes, sent: calls.len(), needed: up_to_last_token(calls).len() })
+    }
+
+    /// Tries all of these calls, unless the `earlier` trials have done that.
+    pub(super) async fn try_rest(
+        &self,
+        session: &Session,
+        calls: &[Call],
+        earlier: CallTrials,
+    ) -> Result<CallTrials, RpcError> {
+        if earlier.sent < calls.len() { self.try_each(session, calls).await } else { Ok(earlier) }
     }
 
     /// Tries only as many as it takes to notice a `false`. So a swap after its approval is not repeated.

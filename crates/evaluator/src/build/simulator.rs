@@ -49,7 +49,7 @@ pub trait Simulator {
     ) -> Result<Vec<ItemMeter::Outcome>, RpcError>;
 
     /// Whether this call of `ItemMeter` is known to succeed, in a way that is cheaper than [`Self::try_items`]. It may
-    /// replace the code of other accounts with due runs, so a token whose `false` depends on its recipient's code can pass.
+    /// replace the code of other accounts that the call does not name.
     async fn is_known_to_work(&self, _account: Address, _item: ItemMeter::executeItemCall) -> bool {
         false
     }
