@@ -1,7 +1,8 @@
 //! Renders the announcement, and checks it with the nodes' own loader.
 
 use ditto_announcement::{
-    Addresses, Announced, FOUNDER_PREFIX, NOTICE_SLOTS, extension_lines, needs_notice, settled_text, validate,
+    Addresses, Announced, EXTENSION_MARK, FOUNDER_PREFIX, NOTICE_SLOTS, extension_lines, needs_notice, settled_text,
+    validate,
 };
 use ditto_host::Untrusted;
 use ditto_protocol::clock::SlotSchedule;
@@ -131,7 +132,7 @@ fn read_settled_text(planner: &mut Planner, center: Contract) -> Result<Option<S
 /// The lines of `text` that `other` lacks, without the marker of extensions.
 fn missing_lines(text: &str, other: &str) -> Vec<String> {
     let missing = text.lines().filter(|line| !other.lines().any(|same| same == *line));
-    missing.map(|line| Untrusted(line.strip_prefix("#: ").unwrap_or(line)).to_string()).collect()
+    missing.map(|line| Untrusted(line.strip_prefix(EXTENSION_MARK).unwrap_or(line)).to_string()).collect()
 }
 
 pub fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {

@@ -43,6 +43,9 @@ pub struct Addresses {
     pub l1_obls: Option<Address>,
 }
 
+/// Begins the lines that [`extension_lines`] writes.
+pub const EXTENSION_MARK: &str = "#: ";
+
 /// The content of the `#:` lines.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -138,7 +141,7 @@ pub fn extension_lines(addresses: &Addresses, changes: &Changes) -> String {
     for (slot, change) in changes {
         settings.extend(change_settings(change).iter().map(|setting| format!("changes.{slot}.{setting}")));
     }
-    settings.iter().flat_map(|setting| ["#: ", setting.as_str(), "\n"]).collect()
+    settings.iter().flat_map(|setting| [EXTENSION_MARK, setting.as_str(), "\n"]).collect()
 }
 
 /// The rules that a change sets, each as a line of TOML.

@@ -59,7 +59,7 @@ use serde_json::{Value, json};
 
 pub use self::contracts::{ContractsError, check_contracts};
 use self::extensions::Extensions;
-pub use self::extensions::{Addresses, announced_changes, change_settings, extension_lines};
+pub use self::extensions::{Addresses, EXTENSION_MARK, announced_changes, change_settings, extension_lines};
 #[cfg(not(target_family = "wasm"))]
 pub use self::flags::{ContractFlags, parse_with_contract};
 #[cfg(not(target_family = "wasm"))]
