@@ -873,7 +873,7 @@ groups:
             Check these in order:
 
             1. Do the checks `peers`, `agreement` and `signer` pass? If not, see DittoPeersLost, DittoDisagrees or DittoWrongSigner.
-            2. Is `last_vote` in `/status` either `direct` or `gossiped`? If not, see DittoVotesLost.
+            2. Is `last_vote` in `/status` `refused` or `undelivered`? Then see DittoVotesLost.
             3. Was its executor certified as idle? See docs/operator/executor.md#idle-executors.
             4. Does `slots` in `/status` show committee seats (`attests`)? Small operators get few.
             5. Is its power below `minimum_attester_power` in the aggregator's `/status`?

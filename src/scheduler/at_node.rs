@@ -9,7 +9,7 @@ use ditto_chain::mirror::{FULL_GAS, Job, Query};
 use ditto_daemon::stage::Deadline;
 use ditto_protocol::proposal::Pin;
 use ditto_workflow::watching::LIGHT_GAS;
-use futures::StreamExt;
+use futures::{FutureExt, StreamExt};
 
 use super::Pass;
 use super::answer::{Answer, read_of};
@@ -22,10 +22,11 @@ const HEAVY_PERCENT: u32 = 40;
 /// Calls that the mirror cannot answer have no known cost. So only this many run at once, during this part of a slot.
 const UNMETERED: usize = 8;
 const UNMETERED_PERCENT: u32 = 20;
-/// Nonces that are read together: four requests, and about a megabyte.
-const NONCES: usize = 10_000;
-/// Payers whose funds and sessions are read together: five requests.
-const PAYERS: usize = 1_024;
+/// The nonces or balances, and the calls, that share a request.
+const WORDS: usize = 2_500;
+const CALLS: usize = 512;
+/// The shared requests of one kind that wait for the node at the same time.
+const SHARED_REQUESTS: usize = 4;
 
 /// Asks for the lightest reads of a chain without a mirror, and returns the others to the next queue.
 pub(super) async fn poll_by_gas(pin: Pin, queue: Vec<(Job, u64)>, heavy_until: &mut Option<Deadline>, pass: &Pass<'_>) {
@@ -47,35 +48,43 @@ pub(super) async fn poll_by_gas(pin: Pin, queue: Vec<(Job, u64)>, heavy_until: &
     let rpc = node.rpc();
     tokio::join!(
         poll(others, ask, concurrent, until, pass),
-        poll_together(pin, nonces, |slots| together::nonces(rpc, contracts, slots, pin), NONCES, pass),
-        poll_together(pin, balances, |accounts| together::balances(rpc, accounts, pin), PAYERS, pass),
-        poll_together(pin, calls, |calls| together::calls(rpc, calls, pin), 2 * PAYERS, pass),
+        poll_together(pin, nonces, |slots| together::nonces(rpc, contracts, slots, pin), WORDS, pass),
+        poll_together(pin, balances, |accounts| together::balances(rpc, accounts, pin), WORDS, pass),
+        poll_together(pin, calls, |calls| together::calls(rpc, calls, pin), CALLS, pass),
     );
 }
 
-/// Polls the reads that share requests, so many at a time. If `load` has no answers, each read gets its own request.
+/// Polls reads with one request for so many of them. If `load` has no answers, each read gets its own request.
 async fn poll_together<T: Clone, F: Future<Output = Option<Vec<Answer>>>>(
     pin: Pin,
     reads: Vec<(Job, T)>,
     load: impl Fn(Vec<T>) -> F,
-    at_a_time: usize,
+    per_request: usize,
     pass: &Pass<'_>,
 ) {
-    for reads in reads.chunks(at_a_time) {
+    pass.unanswered.fetch_add(reads.len(), Ordering::Relaxed);
+    let mut requests = Vec::new();
+    for reads in reads.chunks(per_request) {
         let (jobs, subjects): (Vec<Job>, Vec<T>) = reads.iter().cloned().unzip();
-        let answers = load(subjects).await;
+        requests.push(load(subjects).map(|answers| (jobs, answers)));
+    }
+    let mut separate = Vec::new();
+    let mut responses = futures::stream::iter(requests).buffer_unordered(SHARED_REQUESTS);
+    while let Some((jobs, answers)) = responses.next().await {
         if pass.slot.context.gate.is_void() {
             return;
         }
         let Some(answers) = answers else {
-            poll(jobs, |job| read(pin, job, pass), CONCURRENT as usize, Deadline::none(), pass).await;
+            separate.extend(jobs);
             continue;
         };
         for (job, answer) in jobs.iter().zip(answers) {
-            pass.agenda().answered(job.id, answer, true);
+            store(job, Some(answer), pass);
         }
         pass.visit().await;
     }
+    pass.unanswered.fetch_sub(separate.len(), Ordering::Relaxed);
+    poll(separate, |job| read(pin, job, pass), CONCURRENT as usize, Deadline::none(), pass).await;
 }
 
 /// Polls the calls that a chain's mirror cannot answer.
@@ -97,8 +106,7 @@ async fn read(pin: Pin, job: Job, pass: &Pass<'_>) -> (Job, Option<Answer>) {
     (job, Some(answer))
 }
 
-/// Stores the answers of `ask`; a read without one needs more gas. After the first `concurrent` reads, those that cannot
-/// begin before `until` stay stale.
+/// Stores the answers of `ask`. After the first `concurrent` reads, those that cannot begin before `until` stay stale.
 async fn poll<F: Future<Output = (Job, Option<Answer>)>>(
     jobs: Vec<Job>,
     ask: impl Fn(Job) -> F,
@@ -116,16 +124,21 @@ async fn poll<F: Future<Output = (Job, Option<Answer>)>>(
             break;
         }
         for (job, answer) in answers {
-            if answer != Some(Answer::Unknown) {
-                pass.unanswered.fetch_sub(1, Ordering::Relaxed);
-            }
-            match answer {
-                Some(answer) => pass.agenda().answered(job.id, answer, true),
-                None => pass.agenda().reads.watched.needs_gas(job.id),
-            }
+            store(&job, answer, pass);
         }
         pass.visit().await;
     }
     drop(answers);
     pass.unanswered.fetch_sub(jobs.len(), Ordering::Relaxed);
+}
+
+/// Stores a read's answer. Without one, it needs more gas.
+fn store(job: &Job, answer: Option<Answer>, pass: &Pass<'_>) {
+    if answer != Some(Answer::Unknown) {
+        pass.unanswered.fetch_sub(1, Ordering::Relaxed);
+    }
+    match answer {
+        Some(answer) => pass.agenda().answered(job.id, answer, true),
+        None => pass.agenda().reads.watched.needs_gas(job.id),
+    }
 }

@@ -1,14 +1,12 @@
 //! Reads the target chain's nonces, sessions and funds with shared requests. A start watches three of these reads for each
 //! workflow, and a crossing three more, so separate requests would use up a provider's rate for minutes.
 
-use std::sync::Arc;
-
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::EntryPoint::balanceOfCall;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionOfCall;
 use ditto_chain::mirror::{Job, Query};
-use ditto_chain::{ContractCall, ContractsConfig, Rpc, RpcError, routine_reads};
+use ditto_chain::{ContractCall, ContractsConfig, Rpc, RpcError};
 use ditto_protocol::proposal::Pin;
 
 use super::answer::Answer;
@@ -31,8 +29,10 @@ impl Sorted {
         let Some(ContractsConfig { entry_point, validator_module, .. }) = contracts else {
             return Self { others: jobs, ..Self::default() };
         };
-        let own_calls = [(validator_module, sessionOfCall::SELECTOR), (entry_point, balanceOfCall::SELECTOR)];
-        let is_own = |to, data: &[u8]| own_calls.iter().any(|(own, selector)| to == *own && data.starts_with(selector));
+        let is_own = |to, data: &[u8]| {
+            (to == validator_module && is_exactly::<sessionOfCall>(data))
+                || (to == entry_point && is_exactly::<balanceOfCall>(data))
+        };
         let mut sorted = Self::default();
         for job in jobs {
             match (*job.query).clone() {
@@ -46,7 +46,12 @@ impl Sorted {
     }
 }
 
-/// `None` if no endpoint delivers them together.
+/// A user's call with further data could make a shared request too large.
+fn is_exactly<C: SolCall>(data: &[u8]) -> bool {
+    C::abi_decode(data).is_ok_and(|call| C::SELECTOR.len() + call.abi_encoded_size() == data.len())
+}
+
+/// Like the next two functions, it returns `None` if the reads have to be sent separately.
 pub(super) async fn nonces(
     rpc: &Rpc,
     contracts: Option<ContractsConfig>,
@@ -58,32 +63,66 @@ pub(super) async fn nonces(
 }
 
 pub(super) async fn balances(rpc: &Rpc, accounts: Vec<Address>, pin: Pin) -> Option<Vec<Answer>> {
-    Some(match rpc.balances(&accounts, pin.hash).await {
+    Some(match rpc.balances_together(&accounts, pin.hash).await? {
         Ok(balances) => balances.into_iter().map(word).collect(),
-        Err(error) => {
-            tracing::warn!(block = pin.number, %error, "cannot read the watched balances");
-            vec![Answer::Unknown; accounts.len()]
-        }
+        Err(error) => failed(accounts.len(), &error, pin),
     })
 }
 
-pub(super) async fn calls(rpc: &Arc<Rpc>, calls: Vec<ContractCall>, pin: Pin) -> Option<Vec<Answer>> {
-    let answers = routine_reads(rpc, calls, pin.hash).await;
-    if let Some(error) = answers.iter().filter_map(|answer| answer.as_ref().err()).find(|error| !is_revert(error)) {
-        tracing::warn!(block = pin.number, %error, "cannot read the watched sessions and deposits");
+pub(super) async fn calls(rpc: &Rpc, calls: Vec<ContractCall>, pin: Pin) -> Option<Vec<Answer>> {
+    let mut answers = Vec::with_capacity(calls.len());
+    for answer in rpc.call_together(&calls, pin.hash).await? {
+        answers.push(match answer {
+            Ok(json) => Answer::local(Ok(serde_json::from_str(json.get()).ok()?)),
+            Err(RpcError::Reverted(data)) => Answer::local(Err(data)),
+            Err(error) => return Some(failed(calls.len(), &error, pin)),
+        });
     }
-    let convert = |answer: ditto_chain::Answer| match answer {
-        Ok(json) => serde_json::from_str(json.get()).map_or(Answer::Unknown, |output| Answer::local(Ok(output))),
-        Err(RpcError::Reverted(data)) => Answer::local(Err(data)),
-        Err(_) => Answer::Unknown,
-    };
-    Some(answers.into_iter().map(convert).collect())
+    Some(answers)
 }
 
-fn is_revert(error: &RpcError) -> bool {
-    matches!(error, RpcError::Reverted(_))
+/// The answers to the reads of a request that has failed.
+fn failed(reads: usize, error: &RpcError, pin: Pin) -> Vec<Answer> {
+    tracing::warn!(chain = pin.chain_id, block = pin.number, reads, %error, "watched reads failed");
+    vec![Answer::Unknown; reads]
 }
 
 fn word(value: U256) -> Answer {
     Answer::Returned(value.to_be_bytes::<32>().into())
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use ditto_workflow::watching::call;
+
+    use super::*;
+
+    const OTHER: Address = Address::repeat_byte(1);
+    const MODULE: Address = Address::repeat_byte(2);
+    const ENTRY_POINT: Address = Address::repeat_byte(3);
+
+    #[test]
+    fn only_the_network_s_own_light_reads_share_requests() {
+        let contracts = serde_json::json!({
+            "entry_point": ENTRY_POINT, "validator_module": MODULE, "hook": OTHER, "registry": OTHER, "attestation_center": OTHER, "obls": OTHER,
+        });
+        let contracts: ContractsConfig = serde_json::from_value(contracts).unwrap();
+        let session = sessionOfCall { account: OTHER, sessionKey: OTHER }.abi_encode();
+        let queries = [
+            Query::Storage(ENTRY_POINT, U256::ONE),
+            Query::Balance(OTHER),
+            call(MODULE, session.clone().into()),
+            call(ENTRY_POINT, balanceOfCall { account: OTHER }.abi_encode().into()),
+            Query::Storage(OTHER, U256::ONE),
+            call(OTHER, session.clone().into()),
+            call(MODULE, [&session[..], &[0; 1_000]].concat().into()),
+        ];
+        let job = |(id, query): (_, Query)| Job { id, query: query.into(), gas: 0 };
+        let jobs = Vec::from_iter((0..).zip(queries).map(job));
+        let Sorted { nonces, balances, calls, others } = Sorted::new(jobs.clone(), Some(contracts));
+        assert_eq!([nonces.len(), balances.len(), calls.len()], [1, 1, 2]);
+        assert_eq!(Vec::from_iter(others.iter().map(|job| job.id)), [4, 5, 6]);
+        assert_eq!(Sorted::new(jobs, None).others.len(), 7, "another chain has other contracts at these addresses");
+    }
 }

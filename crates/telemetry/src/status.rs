@@ -278,8 +278,8 @@ pub struct Done {
     pub slot: Option<u64>,
     /// Its subject: a batch's id, a transaction's hash.
     pub what: String,
-    /// Its result: `direct`, `gossiped`, `refused` or `undelivered` for a vote; the number of signers for a
-    /// certificate; `mined` or `reverted` for a transaction.
+    /// Its result: `direct`, `gossiped`, `unasked`, `refused` or `undelivered` for a vote; the number of signers
+    /// for a certificate; `mined` or `reverted` for a transaction.
     pub outcome: String,
     /// How long ago.
     pub age_seconds: u64,

@@ -41,7 +41,7 @@ impl Handler for Cast {
         if matches!(outcome, "refused" | "undelivered") {
             missed(outcome);
             self.stats.participation.note(slot, |record| record.has_undelivered = true);
-        } else {
+        } else if outcome != "unasked" {
             self.stats.participation.note(slot, |record| record.delivered.extend([batch]));
         }
         self.stats.voted(slot, batch, outcome);

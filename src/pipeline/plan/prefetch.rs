@@ -35,6 +35,7 @@ impl Plan {
         let most = if context.room.is_scarce() { context.room.operations_left().saturating_mul(2) } else { due.len() };
         let runs = due.iter().take(most).map(|due| (&due.workflow, due.occurrence));
         self.expect(runs.clone(), context);
+        // An operator that begins more runs in a slot has so many in progress that they share requests anyway.
         self.prefetch_sessions(runs.take(FEW_CHECKS), context);
     }
 

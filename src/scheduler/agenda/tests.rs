@@ -2,8 +2,7 @@
 #![allow(clippy::unwrap_used)]
 
 use alloy::primitives::{Address, B256, U256};
-use alloy::sol_types::{SolCall, SolValue};
-use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionOfCall;
+use alloy::sol_types::SolValue;
 use ditto_chain::mirror::Query;
 use ditto_protocol::paymaster::Payer;
 use ditto_sandbox::ReadRequest;

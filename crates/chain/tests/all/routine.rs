@@ -3,7 +3,7 @@
 use std::assert_matches;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::address;
+use alloy::primitives::{U256, address};
 use ditto_chain::{Answer, Batcher, ContractCall, LogFilter, RpcError, routine_reads};
 use futures::future::join_all;
 
@@ -99,6 +99,22 @@ async fn an_endpoint_that_ignores_overrides_gets_separate_calls_and_one_that_is_
     let answers = routine_reads(&rpc, calls(), block).await;
     assert!(answers.iter().all(|answer| matches!(answer, Err(RpcError::Transport { .. }))), "{answers:?}");
     assert!(proxy.asked("eth_call") <= 1);
+}
+
+#[tokio::test]
+async fn balances_share_one_call_unless_the_endpoint_ignores_overrides() {
+    let anvil = with_contracts(Anvil::start(0).await).await;
+    anvil.ask("anvil_setBalance", json!([ECHO, "0x7"])).await;
+    let block = anvil.mine(10).await.hash;
+    let proxy = Proxy::start(&anvil).await;
+    let rpc = rpc(&config(&[&proxy]));
+    let balances = async || rpc.balances_together(&[NO_CODE, ECHO], block).await;
+    assert_eq!(balances().await, Some(Ok(vec![U256::ZERO, U256::from(7)])));
+    assert_eq!(proxy.asked("eth_call"), 1);
+    proxy.be(Mischief::Instead("eth_call", "\"code\"", "0x"));
+    assert_eq!(balances().await, None);
+    proxy.be(Mischief::Status(502));
+    assert_matches!(balances().await, Some(Err(RpcError::Transport { .. })));
 }
 
 /// Blocks 1 to 3 have one log each. The third is like the first, but for another value.

@@ -24,14 +24,24 @@ impl Rpc {
         is_offered && !self.endpoints().iter().any(Endpoint::has_false_state)
     }
 
-    /// The answer to each call. `None` if an endpoint answers, but does not run them as one.
-    pub(crate) async fn call_together(&self, calls: &[ContractCall], block: B256) -> Option<Vec<Answer>> {
-        let answers = self.ask_each(&[&request(calls, block)], false).await;
-        let answer = answers.and_then(|mut answers| answers.pop()).unwrap_or_else(|| Err(self.shape("no answer")));
-        match decode::<Bytes>(self.chain(), answer) {
+    /// The answer to each call. `None` if they have to be sent separately. Its gas suffices for some hundred light calls.
+    pub async fn call_together(&self, calls: &[ContractCall], block: B256) -> Option<Vec<Answer>> {
+        match self.ask_combined(request(calls, block)).await? {
             Ok(output) => split(&output).filter(|answers| answers.len() == calls.len()),
-            Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. })) => Some(vec![Err(error); calls.len()]),
-            // It lacks state overrides, or the calls need too much gas together.
+            Err(error) => Some(vec![Err(error); calls.len()]),
+        }
+    }
+
+    /// The output of a call that combines several reads. `None` if an endpoint answers, but does not run it.
+    pub(super) async fn ask_combined(&self, request: Request) -> Option<Result<Bytes, RpcError>> {
+        if !self.combines_calls() {
+            return None;
+        }
+        let answers = self.ask_each(&[&request], false).await;
+        let answer = answers.and_then(|mut answers| answers.pop()).unwrap_or_else(|| Err(self.shape("no answer")));
+        match decode(self.chain(), answer) {
+            output @ (Ok(_) | Err(RpcError::Transport { .. } | RpcError::NoBlock { .. })) => Some(output),
+            // It lacks state overrides, or the reads need too much gas together.
             Err(_) => None,
         }
     }
