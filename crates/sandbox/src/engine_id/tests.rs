@@ -63,7 +63,7 @@ fn a_change_that_could_change_results_is_noticed() {
     let now = (REVISION, hex::encode(&keccak256(all.join("\n"))[..8]));
     assert_eq!(
         now,
-        (2, "ff9e0f6994020dfd".into()),
+        (2, "fe1bef207d16395c".into()),
         "could a run now end otherwise than in the last release? Then raise REVISION. If not, only the fingerprint here is new"
     );
 }

@@ -188,6 +188,7 @@ export async function estimateMaxCost(ask, options, account) {
   const given = listOf(options?.calls, `${caller}: calls`);
   const calls = given.map((call, index) => simulated(call, `${caller}: calls[${index}]`));
   const sender = senderOf(account, caller);
+  /** @type {Error & { data?: string }} */
   const failure = new CallExecutionError();
   try {
     return BigInt(await execute(ask, "ditto_estimateMaxCost", caller, failure, { sender, calls }));
