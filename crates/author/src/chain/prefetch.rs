@@ -11,7 +11,7 @@ use ditto_chain::bindings::obls::OBLS::{setOfCall, settleSecondsCall};
 use ditto_chain::bindings::registry::WorkflowRegistry::{self, codeOfCall, workflowOfCall};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{dailyBudgetsCall, predecessorCall};
 use ditto_chain::{ContractsConfig, Request, Rpc, at};
-use ditto_protocol::task::WorkflowId;
+use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::MAX_REPLACES;
 
@@ -22,7 +22,7 @@ use crate::chain::published::Registered;
 use crate::chain::residence::Residence;
 use crate::chain::session_id::SessionId;
 use crate::chain::wallet::Wallet;
-use crate::chain::{index, publication_time, published, spent};
+use crate::chain::{index, publication_time, published, simulator, spent};
 use crate::model::decoder::Decoder;
 use crate::model::erc20::{balanceOfCall, transferCall};
 
@@ -98,4 +98,18 @@ pub(crate) async fn past(network: &Network, found: &Registered) {
     if let Ok(Some(chains)) = Chains::open(network, found).await {
         let _answers = chains.past().await;
     }
+}
+
+/// The first read of a dry run, which does not depend on the workflow's past.
+pub(crate) async fn dry_run(network: &Network, found: &Registered) {
+    if found.cancelled {
+        return;
+    }
+    let Network { rpc, contracts, block, .. } = network;
+    let session = SessionId::from(&found.workflow);
+    let Ok(permissions) = Permissions::read(network, session, Decoder::standard()).await else { return };
+    let opened = simulator::open_session(rpc, block.hash, contracts.validator_module, session, &permissions.limits);
+    let Ok(overrides) = opened.await else { return };
+    let lane = Occurrence { workflow: found.id, slot: 0 }.workflow_lane();
+    let _answer = simulator::read_standing(rpc, block, *contracts, session, lane, overrides).await;
 }

@@ -162,15 +162,27 @@ pub(super) async fn meter_all(
     Ok(trials)
 }
 
+/// The state of a session and of its nonce lane, with the overrides of [`open_session`].
+pub(super) async fn read_standing(
+    rpc: &Rpc,
+    block: &Block,
+    contracts: ContractsConfig,
+    SessionId { account, session_key }: SessionId,
+    lane: u32,
+    overrides: Option<StateOverrides>,
+) -> Result<DryRun::Standing, RpcError> {
+    let ContractsConfig { entry_point, validator_module: module, hook, .. } = contracts;
+    let question = DryRun::Question { account, sessionKey: session_key, nonceKey: lane_key(module, lane).to() };
+    let call = DryRun::standingCall { entryPoint: entry_point, module, questions: vec![question] };
+    only(rpc, call_as(rpc, block, (hook, &DryRun::DEPLOYED_BYTECODE), &call, overrides.unwrap_or_default()).await?)
+}
+
 impl Simulator for Assumed<'_> {
     async fn standing(&self, account: Address, key: Address, lane: u32) -> Result<DryRun::Standing, RpcError> {
-        let ContractsConfig { entry_point, validator_module: module, hook, .. } = self.contracts;
-        let question = DryRun::Question { account, sessionKey: key, nonceKey: lane_key(module, lane).to() };
-        let call = DryRun::standingCall { entryPoint: entry_point, module, questions: vec![question] };
+        let session = SessionId { account, session_key: key };
         // The assumed limits decide whether operations end with a call that charges the budgets.
-        let session = self.session.clone().unwrap_or_default();
         let mut standing =
-            only(self.rpc, call_as(self.rpc, self.block, (hook, &DryRun::DEPLOYED_BYTECODE), &call, session).await?)?;
+            read_standing(self.rpc, self.block, self.contracts, session, lane, self.session.clone()).await?;
         standing.known = true;
         standing.session.sessionKey = key;
         standing.session.validAfter = Default::default();

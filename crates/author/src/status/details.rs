@@ -3,6 +3,7 @@
 use ditto_chain::BlockSpace;
 use ditto_evaluator::{Code, Diagnostic, Severity};
 use ditto_protocol::task::WorkflowId;
+use futures::future::OptionFuture;
 
 use crate::chain::following::Following;
 use crate::chain::inspect::WorkflowStatus;
@@ -69,11 +70,12 @@ impl Details {
             let status = inspect::at(network, found.clone(), last.max(REPEATED), &decoder).await?;
             anyhow::Ok(Box::pin(Report::assess(&scope, status, operator, &mut Memory::default())).await)
         };
-        let (report, latest, mut follows, ()) = futures::join!(
+        let (report, latest, mut follows, (), _) = futures::join!(
             Box::pin(assess),
             Box::pin(LatestRuns::read(&scope, &found)),
             Following::of_workflow(network, &found),
             prefetch::past(network, &found),
+            OptionFuture::from(script.is_some().then(|| Box::pin(prefetch::dry_run(network, &found)))),
         );
         let mut report = report?;
         Box::pin(report.add_losses(&scope, latest)).await;

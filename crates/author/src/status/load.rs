@@ -57,8 +57,7 @@ pub(super) async fn load(
         return facts;
     }
     let mut loader = Loader { scope, status, memory, facts };
-    let loaded = Box::pin(loader.run_checks()).await;
-    let stale_head = check_head(&network.rpc, network.block).await;
+    let (loaded, stale_head) = futures::join!(Box::pin(loader.run_checks()), check_head(&network.rpc, network.block));
     Facts { incomplete: loaded.err().or(loader.facts.incomplete), stale_head, ..loader.facts }
 }
 

@@ -39,26 +39,31 @@ impl Bitmap<'_> {
     /// The parts of a range of words that can have bits, in order.
     pub(super) async fn listed_words(self, words: Range<u64>) -> Result<Vec<Range<u64>>, ReadError> {
         let modules = residence::modules(self.network).await?;
-        cache::once(self.network, Key::HasLists, Box::pin(check_layout(self.network, &modules))).await?;
+        let layout = cache::once(self.network, Key::HasLists, Box::pin(check_layout(self.network, &modules)));
         let mut reads = Vec::new();
-        for module in modules {
+        for &module in &modules {
             for span in words.start / SPAN_WORDS..words.end.div_ceil(SPAN_WORDS) {
                 reads.push(self.span_words(module, span * SPAN_WORDS));
             }
         }
-        let spans: Result<Vec<_>, ReadError> = futures::future::join_all(reads).await.into_iter().collect();
+        let (layout, spans) = futures::join!(layout, futures::future::join_all(reads));
+        layout?;
+        let spans: Result<Vec<_>, ReadError> = spans.into_iter().collect();
         Ok(merged(spans?.concat(), &words))
     }
 
     /// The words around the entries of the span that begins with word `start`.
     async fn span_words(self, module: Address, start: u64) -> Result<Vec<Range<u64>>, ReadError> {
         let span = self.region.word(self.workflow, start) >> (BITS - 8);
-        let head = *self.stored(module, HEADS, vec![span]).await?.first().ok_or(ReadError::UnknownLayout)?;
+        // A dense list needs no other page, so this saves it a round trip. A page that is not written has no entries.
+        let (head, first_page) =
+            futures::try_join!(self.stored(module, HEADS, vec![span]), self.stored(module, PAGES, vec![span << BITS]))?;
+        let head = *head.first().ok_or(ReadError::UnknownLayout)?;
         let pages = length(head).saturating_sub(1) / PAGE;
         let is_dense = pages > MAX_PAGES;
-        let keys = (0..if is_dense { 1 } else { pages }).map(|index| (span << BITS) | U256::from(index)).collect();
+        let keys = (1..if is_dense { 1 } else { pages }).map(|index| (span << BITS) | U256::from(index)).collect();
         let stored = self.stored(module, PAGES, keys).await?;
-        let listed = Vec::from_iter(stored.into_iter().chain([head]).flat_map(entries));
+        let listed = Vec::from_iter(first_page.into_iter().chain(stored).chain([head]).flat_map(entries));
         let around =
             |first: u64, last: u64| start + (first >> 8).saturating_sub(EARLIER_WORDS)..start + ((last + GAP) >> 8) + 1;
         if is_dense {
