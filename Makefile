@@ -120,7 +120,7 @@ successor: setup-scenarios programs
 # The budgets of docs/design/performance.md, "Commands at a remote endpoint". `frozen` is there as in FOUNDERS.
 .PHONY: round-trips
 round-trips: programs
-	STORY="round trips" cargo test --workspace --test shared_devnet --test frozen -- $(IGNORED) users_share_a_network
+	cargo test --workspace --test shared_devnet --test frozen -- $(IGNORED) round_trips::
 
 # The third tier.
 
@@ -174,7 +174,7 @@ e2e: networks alerts
 .PHONY: networks
 networks: setup-python setup-browser programs
 	@scripts/nats.sh >/dev/null
-	scripts/monitoring.sh cargo test --workspace --test end_to_end --test shared_devnet -- $(IGNORED)
+	scripts/monitoring.sh cargo test --workspace --test end_to_end --test shared_devnet -- $(IGNORED) --skip round_trips::
 
 # Breaks the nodes of a network, and checks which alerts fire.
 .PHONY: alerts

@@ -20,6 +20,7 @@ mod imported;
 mod local_run;
 mod modelled;
 mod money;
+mod pasts;
 mod payments;
 mod published;
 mod quiet_watch;
@@ -41,6 +42,8 @@ use ditto_devnet::process::Children;
 use ditto_devnet::targets::Targets;
 use harness::{Devnet, SharedDevnet, directory};
 use serde_json::Value;
+use tempfile::TempDir;
+use tokio::runtime::Runtime;
 
 fn said(output: &Output) -> String {
     format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr))
@@ -54,7 +57,7 @@ fn printed(output: &Output) -> Value {
 type Story = (&'static str, fn(&SharedDevnet));
 
 /// The user stories, each with its own account.
-static STORIES: [Story; 32] = [
+static STORIES: [Story; 31] = [
     ("imported", imported::a_document_executes_and_is_explained),
     ("published", published::a_workflow_runs_is_published_once_and_replaced),
     ("joining", container::the_documented_commands_take_an_operator_from_its_keys_to_its_leaving),
@@ -85,7 +88,6 @@ static STORIES: [Story; 32] = [
     ("stop: unconfirmed", stopping::a_transfer_without_a_log_is_unconfirmed_in_every_view),
     ("stop: never begun", stopping::a_list_that_never_began_is_reported_and_paid_once),
     ("modelled", modelled::edits_between_backlogs_pay_what_the_model_owes),
-    ("round trips", round_trips::commands_keep_their_budgets_at_any_size),
     // The network prints its commands for the last account, which the last story gets.
     ("first hour", first_hour::the_printed_commands_lead_to_an_executed_workflow),
 ];
@@ -106,17 +108,21 @@ fn users_share_a_network() {
     run_on_one_network(with_vaults, true);
 }
 
+/// Returns the network and the directory of its logs. That stays until its cleanup is enabled, because a failure needs them.
+fn start_network(runtime: &Runtime, children: &mut Children, has_vaults: bool) -> (Arc<Devnet>, TempDir) {
+    let mut dir = directory("ditto-shared-");
+    dir.disable_cleanup(true);
+    println!("The network's logs: {}", dir.path().display());
+    let devnet = runtime.block_on(Devnet::start(children, dir.path(), runtime.handle().clone(), has_vaults));
+    (Arc::new(devnet), dir)
+}
+
 fn run_on_one_network(stories: Vec<&'static Story>, has_vaults: bool) {
     if stories.is_empty() {
         return;
     }
-    let runtime = tokio::runtime::Runtime::new().unwrap();
-    let (mut dir, mut children) = (directory("ditto-shared-"), Children::default());
-    // Until the end: a failure in between needs the logs.
-    dir.disable_cleanup(true);
-    println!("The network's logs: {}", dir.path().display());
-    let devnet = Devnet::start(&mut children, dir.path(), runtime.handle().clone(), has_vaults);
-    let devnet = Arc::new(runtime.block_on(devnet));
+    let (runtime, mut children) = (Runtime::new().unwrap(), Children::default());
+    let (devnet, mut dir) = start_network(&runtime, &mut children, has_vaults);
     // For Prometheus: scripts/monitoring.sh names the file in which to list the nodes.
     let scraped =
         std::env::var_os("SCRAPE_TARGETS").filter(|_| !has_vaults).map(|to| PathBuf::from(to).join("town.json"));

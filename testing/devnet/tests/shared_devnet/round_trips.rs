@@ -1,4 +1,5 @@
-//! The round trips for which commands and pages wait, for a small account and a large one: docs/design/performance.md.
+//! The round trips for which commands and pages wait, for small and large accounts, and for new and old workflows:
+//! docs/design/performance.md.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -16,29 +17,37 @@ use ditto_author::author_api::page::{Pages, Shown};
 use ditto_author::author_api::server::serve;
 use ditto_chain::{ChainConfig, Rpc};
 use ditto_daemon::health::Readiness;
+use ditto_devnet::process::Children;
 use ditto_support::proxy::{Proxy, Upstream};
 use futures::future::join_all;
 use parking_lot::Mutex;
 use serde_json::{Value, json};
+use tokio::runtime::Runtime;
 use tokio::sync::{mpsc, oneshot};
 use tokio_util::sync::CancellationToken;
 
 use super::chain::ask;
 use super::harness::{SharedDevnet, published};
 use super::money::{limit_script, workflow};
-use super::said;
+use super::pasts::Pasts;
+use super::{said, start_network};
 
 /// A round trip ends when no request has arrived for this long. A request that a busy machine delays further counts as
 /// another one, so a count is never too low, and one above its budget is repeated with the next time.
 const QUIET_MS: [u64; 4] = [30, 150, 600, 600];
-/// One further round trip for each run, or for each edit, would exceed the budgets.
-const RUNS: u128 = 12;
-const EDITS: u64 = 8;
+/// The least runs that real operators make. [`Pasts`] makes all others.
+const REAL_RUNS: u64 = 12;
+const EDITS: u64 = 100;
+const EXPORTED_RUNS: [u64; 2] = [71, 210];
+const OLD_RUNS: u64 = 2_500_000;
+/// The runs after those, which have logs. They are more than a view shows.
+const LOGGED_RUNS: u64 = 40;
 /// For each transaction of a publication. It cannot be estimated before the earlier ones are mined.
 const GAS: u64 = 8_000_000;
 
 /// A network announces its first block. The devnet's file lacks it, and the search for it takes a round trip.
 const STATUS: &str = "WORKFLOW_REGISTRY_FIRST_BLOCK=1 ditto-operator workflow status";
+const PAYEE: Address = Address::repeat_byte(0x7f);
 const TRANSFER: &str = "transfer(address,uint256)";
 const YEARLY: &str = "cron = \"0 9 1 1 *\"";
 const PAYOUT: &str = r#"
@@ -148,9 +157,9 @@ fn check_line(shared: &SharedDevnet, directory: &str, line: &str, budget: usize,
     });
 }
 
-/// Checks a workflow's `status` and its page.
-fn check_views(shared: &SharedDevnet, name: &str, id: u64) {
-    check_line(shared, name, &format!("{STATUS} {id} --node-url $URL"), 15, "active");
+/// Checks a workflow's page, and its `status`, which must print `expected`.
+fn check_views(shared: &SharedDevnet, name: &str, id: u64, expected: &str) {
+    check_line(shared, name, &format!("{STATUS} {id} --node-url $URL"), 15, expected);
     // An operator's own requests would be counted too, so this process serves the page.
     check(shared, &format!("the page of {name}"), 15, "What it moved", |counter| {
         let network = &shared.devnet.network;
@@ -168,19 +177,40 @@ fn check_views(shared: &SharedDevnet, name: &str, id: u64) {
     });
 }
 
-pub fn commands_keep_their_budgets_at_any_size(shared: &SharedDevnet) {
-    check_programs(shared);
-    check_payments(shared);
+/// Checks the export of a payout, which must have at least this many payments.
+fn check_export(shared: &SharedDevnet, name: &str, id: u64, runs: u64) {
+    let is_complete = format!("test $(grep -c ,executed, items.csv) -ge {runs} && echo it is complete");
+    let line = format!("{STATUS} {id} --csv items.csv --node-url $URL; {is_complete}");
+    check_line(shared, name, &line, 25, "it is complete");
+}
 
-    let payee = Address::repeat_byte(0x7f);
-    let payout = publish_payout(shared, payee);
-    let edited = edit_repeatedly(shared);
-    check_views(shared, "edited", edited);
-    shared.eventually("the runs", || (shared.devnet.wait(shared.devnet.tokens(payee)) >= RUNS).then_some(()));
-    check_views(shared, "payout", payout);
-    let export = format!("{STATUS} {payout} --csv items.csv --node-url $URL; cat items.csv");
-    check_line(shared, "payout", &export, 25, ",executed,");
-    shared.done("payout", &format!("ditto-operator workflow cancel {payout} --key {} --yes", shared.key()));
+/// It has a network of its own, because it ends the nodes and moves the chain's time.
+#[test]
+#[ignore = "a whole network: run it by `make round-trips`, which builds the binaries first"]
+fn commands_keep_their_budgets_at_any_size() {
+    let (runtime, mut children) = (Runtime::new().unwrap(), Children::default());
+    let (devnet, mut dir) = start_network(&runtime, &mut children, false);
+    let user = || SharedDevnet::new(devnet.clone(), &devnet.account());
+    let (tenant, employer) = (user(), user());
+
+    // It runs during the next checks.
+    let payout = publish_payout(&employer, "payout");
+    check_programs(&tenant);
+    check_payments(&tenant);
+    employer.eventually("the runs", || (devnet.wait(devnet.tokens(PAYEE)) >= REAL_RUNS.into()).then_some(()));
+    check_views(&employer, "payout", payout, "active");
+    check_export(&employer, "payout", payout, REAL_RUNS);
+
+    for node in devnet.nodes.all() {
+        children.kill(&node.name);
+        children.reap(&node.name);
+    }
+    let pasts = Pasts::new(&devnet);
+    check_edits(&tenant, &pasts);
+    check_long_exports(&user(), &pasts);
+    check_old_workflows(&user(), &user(), &pasts);
+    runtime.block_on(children.end());
+    dir.disable_cleanup(false);
 }
 
 fn check_programs(shared: &SharedDevnet) {
@@ -213,7 +243,7 @@ fn check_payments(shared: &SharedDevnet) {
             format!("ditto-operator workflow publish --key {} --dry-run --rpc $URL && echo it succeeded", shared.key());
         check_line(shared, &name, &publish, 40, "it succeeded");
         let (id, _) = shared.publish(&name);
-        check_views(shared, &name, id);
+        check_views(shared, &name, id, "active");
         for command in ["list", "watch --once --low 0"] {
             let line = format!("ditto-operator workflow {command} --node-url $URL && echo it succeeded");
             check_line(shared, &name, &line, 20, "it succeeded");
@@ -245,32 +275,64 @@ fn publish_together(shared: &SharedDevnet, names: &[String]) {
     }
 }
 
-/// Publishes a script whose list pays in every slot.
-fn publish_payout(shared: &SharedDevnet, payee: Address) -> u64 {
+/// Publishes a script whose list pays [`PAYEE`] in every slot.
+fn publish_payout(shared: &SharedDevnet, name: &str) -> u64 {
     let token = &shared.token;
-    workflow(shared, "payout", "", &[(token, TRANSFER, "")]);
-    fs::write(shared.dir.path().join("payout/workflow.ts"), PAYOUT).unwrap();
-    limit_script(shared, "payout");
+    workflow(shared, name, "", &[(token, TRANSFER, "")]);
+    fs::write(shared.dir.path().join(name).join("workflow.ts"), PAYOUT).unwrap();
+    limit_script(shared, name);
     let steps = format!("[[steps]]\ntarget = \"{token}\"\nabi = \"{TRANSFER}\"\nargs = []");
-    shared.edit("payout", &steps, &format!("[args]\ntoken = \"{token}\"\npayee = \"{payee}\""));
+    shared.edit(name, &steps, &format!("[args]\ntoken = \"{token}\"\npayee = \"{PAYEE}\""));
     // A busy machine may exceed the time limit of the dry run.
     shared.eventually("the script's publication", || {
-        let output = shared.sh("payout", &format!("ditto-operator workflow publish --key {} --yes", shared.key()));
-        println!("{}", String::from_utf8_lossy(&output.stderr));
+        let output = shared.sh(name, &format!("ditto-operator workflow publish --key {} --yes", shared.key()));
+        let errors = String::from_utf8_lossy(&output.stderr);
+        println!("{errors}");
+        assert!(output.status.success() || !errors.contains("--accept"), "a refusal is final");
         output.status.success().then(|| published(&said(&output)))
     })
 }
 
-/// Returns the last version.
-fn edit_repeatedly(shared: &SharedDevnet) -> u64 {
-    let payment = |amount: u64| format!("\"{}\", \"{amount}\"", Address::repeat_byte(0x7e));
-    workflow(shared, "edited", "", &[(&shared.token, TRANSFER, &payment(0))]);
+/// The arguments of a transfer to [`PAYEE`].
+fn payment(amount: u64) -> String {
+    format!("\"{PAYEE}\", \"{amount}\"")
+}
+
+/// `publish` makes the first edit and the last one. Those between are copies of the first.
+fn check_edits(shared: &SharedDevnet, pasts: &Pasts) {
+    workflow(shared, "edited", "", &[(&shared.token, TRANSFER, &payment(1))]);
     shared.edit("edited", "every = 1", YEARLY);
     limit_script(shared, "edited");
-    let mut id = 0;
-    for amount in 0..=EDITS {
+    let (original, _) = shared.publish("edited");
+    let raise = |amount: u64| {
         shared.edit("edited", &payment(amount), &payment(amount + 1));
-        (id, _) = shared.publish("edited");
+        shared.publish("edited").0
+    };
+    let copy = (2..EDITS).fold(raise(1), |id, _| pasts.edit(id));
+    let last = raise(2);
+    assert_eq!([copy + 1, original + EDITS], [last; 2]);
+    check_views(shared, "edited", last, "active");
+}
+
+fn check_long_exports(shared: &SharedDevnet, pasts: &Pasts) {
+    let id = publish_payout(shared, "exported");
+    let mut payers = [pasts.payer(id, PAYEE, true)];
+    let mut made = 0;
+    for runs in EXPORTED_RUNS {
+        pasts.run(&mut payers, runs - made);
+        made = runs;
+        check_export(shared, "exported", id, runs);
     }
-    id
+}
+
+/// Checks the views of a payment and of a script that have run in every slot for two months.
+fn check_old_workflows(tenant: &SharedDevnet, employer: &SharedDevnet, pasts: &Pasts) {
+    workflow(tenant, "old-payment", "", &[(&tenant.token, TRANSFER, &payment(1))]);
+    let (plain, script) = (tenant.publish("old-payment").0, publish_payout(employer, "old-payout"));
+    let mut payers = [pasts.payer(plain, PAYEE, false), pasts.payer(script, PAYEE, true)];
+    pasts.skip(&payers, OLD_RUNS);
+    pasts.run(&mut payers, LOGGED_RUNS);
+    let executed = format!("executed  {}", OLD_RUNS + LOGGED_RUNS);
+    check_views(tenant, "old-payment", plain, &executed);
+    check_views(employer, "old-payout", script, &executed);
 }
