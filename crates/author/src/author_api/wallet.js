@@ -190,6 +190,15 @@ async function send(wallet, transaction, effect) {
 }
 
 /**
+ * Tells a Safe's owner whether others have approved the same transaction.
+ * @param {{ given: number, required: number }} approvals
+ */
+function describeApprovals({ given, required }) {
+  const own = given + 1 < required ? "only adds yours" : "executes it";
+  return `The Safe requires ${required} approvals for this, and has ${given} from other owners. Your transaction ${own}.`;
+}
+
+/**
  * Has the wallet carry out each step. Resolves with false if other owners of a Safe must approve too.
  * @param {Wallet} wallet
  * @param {{ from: string }} request
@@ -206,7 +215,8 @@ async function complete(wallet, request, effect) {
       if (step.step !== "send") break;
     }
     const transactions = [step.transaction, ...(step.further ?? [])];
-    for (const transaction of transactions) await send(wallet, transaction, effect);
+    const prompt = step.approvals ? `${effect} ${describeApprovals(step.approvals)}` : effect;
+    for (const transaction of transactions) await send(wallet, transaction, prompt);
     step = await poll(STATE_POLLS, async () => {
       const now = await nextStep(request);
       const isOutdated =

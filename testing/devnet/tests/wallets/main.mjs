@@ -47,6 +47,7 @@ async function agree(tab, owners, ...buttons) {
     for (const button of buttons) await tab.press(button);
     if (owner === owners.at(-1)) return;
     await tab.shows("#notice", "1 more of the Safe's owners");
+    assert.match(tab.wallet.prompt, /requires 2 approvals for this, and has 0 from other owners.*only adds yours/);
     await tab.press("Close");
   }
 }
@@ -71,6 +72,7 @@ async function life(project, sign, device, owners) {
   await agree(tab, owners, "Resume");
   await tab.shows("mark", "active");
   assert.match(tab.wallet.prompt, /missed during the pause, it is made now, and so is its payment/);
+  assert.equal(/has 1 from other owners.*executes it/.test(tab.wallet.prompt), owners.length > 1, tab.wallet.prompt);
   await agree(tab, owners, "Pause");
   await tab.shows("mark", "paused");
   await tab.look(`paused-${workflow}`);

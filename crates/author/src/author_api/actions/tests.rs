@@ -66,7 +66,7 @@ async fn transactions(module: Module, action: &str, from: Address) -> Vec<Value>
     let request = json!({ "action": action, "account": ACCOUNT, "from": from });
     match next(&network(module), &serde_json::from_value(request).unwrap()).await.unwrap() {
         Step::Done => Vec::new(),
-        Step::Send { transaction, further } => [vec![transaction], further].concat(),
+        Step::Send { transaction, further, .. } => [vec![transaction], further].concat(),
         other => panic!("{}", json!(other)),
     }
 }
