@@ -62,7 +62,10 @@ async fn a_lying_quorum_is_reported_with_its_signers() {
     while !metrics().await.contains(moved) || metrics().await.contains("ditto_verifier_block 0\n") {
         tokio::time::sleep(std::time::Duration::from_millis(100)).await;
     }
-    assert!(!metrics().await.contains("ditto_verifier_blocks_behind 0\n"), "it stays behind the head");
+    // The alert DittoVerifierBehind selects this gauge. Its only labels are those that Prometheus adds.
+    let exported = metrics().await;
+    let behind = exported.lines().find_map(|line| line.strip_prefix("ditto_verifier_blocks_behind "));
+    assert!(behind.is_some_and(|blocks| blocks.parse::<u64>().unwrap() > 0), "it stays behind the head: {exported}");
     Command::new("kill").arg(follower.id().to_string()).status().unwrap();
     follower.wait().unwrap();
 
