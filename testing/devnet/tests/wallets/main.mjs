@@ -113,6 +113,11 @@ async function openAccount(device, owner, account) {
   return tab;
 }
 
+/** The first plain wallet deploys the delegate of all, and a second deployment at the same time would revert. */
+function prepare(project, key) {
+  return navigator.locks.request("prepare", () => project.run(`account prepare ${key}`));
+}
+
 async function lifeWithKey(project, owner, device) {
   const key = await keystore(owner);
   await project.refuses(`publish ${key}`, /workflow account prepare/);
@@ -120,7 +125,7 @@ async function lifeWithKey(project, owner, device) {
     `account prepare ${await keystore(await newKey())}`,
     /only its own key|does not accept this key/,
   );
-  await project.run(`account prepare ${key}`);
+  await prepare(project, key);
   assert.match(await project.run(`account prepare ${key}`), /prepared already/);
   const tab = await life(project, (line) => project.run(`${line} ${key}`), device, [owner]);
   await mint(project.account, 3);
@@ -273,7 +278,7 @@ describe("existing wallets", { concurrency: true }, () => {
   it("the page says what a declined second step of closing has left", async () => {
     const owner = await newKey();
     const [project, key] = [await newProject("declined", owner.address), await keystore(owner)];
-    await project.run(`account prepare ${key}`);
+    await prepare(project, key);
     await project.run(`publish ${key}`);
     await project.run(`account top-up --amount 7gwei ${key}`);
     const tab = await openAccount(PHONE, owner, owner.address);
